@@ -61,6 +61,17 @@ test('parses messages in POST requests, whose responses contain none', () => {
   expect(connection.read('response', Buffer.from('HTTP/1.1 204 No Content\r\n\r\n'))).toEqual([]);
 });
 
+test('a large body does not count towards the limit for headers', () => {
+  const vote = withLength(writeMessage({ type: 5, ...ends, term: 2, index: 3, logTerm: 1 }));
+  const body = Buffer.concat([vote, Buffer.alloc(1_000_000)]);
+  const head = Buffer.from(`POST /raft/snapshot HTTP/1.1\r\nContent-Length: ${body.length}\r\n\r\n`);
+  expect(new MemberConnection().read('request', Buffer.concat([head, body]))).toMatchObject([{ term: 2 }]);
+});
+
+test('other protocols are an error', () => {
+  expect(() => new MemberConnection().read('request', Buffer.from('*1\r\n$4\r\nPING\r\n'))).toThrow('HTTP');
+});
+
 test('matches each response to its RPC, and expands membership changes to whole configurations', () => {
   const matcher = new CallMatcher(['n1', 'n2', 'n3']);
   const from = (name: string, to: string, message: object) =>

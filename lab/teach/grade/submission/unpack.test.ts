@@ -17,16 +17,32 @@ async function filesIn(archive: Buffer): Promise<string[]> {
 }
 
 testWithRawNames().each([
-  ['GBK', '\xD7\xF7\xD2\xB5', '作业'],
-  ['Shift-JIS, with a backslash as a second byte', '\x94\xAD\x95\x5C', '発表'],
+  ['GBK', '\xD7\xF7\xD2\xB5', '╫≈╥╡'],
+  ['Shift-JIS, with a backslash as a second byte', '\x94\xAD\x95\x5C', 'ö¡ò\u29F5'],
   ['code page 437', '\x9Abung', 'Übung'],
   ['UTF-8', '\xE4\xBD\x9C\xE4\xB8\x9A', '作业'],
-])('decodes the names of a Windows zip in %s', async (_, bytes, name) => {
-  const zip = zipOf(
-    { [`${bytes}/raft.go`]: raftGo(), [`${bytes}\\${bytes}.md`]: '' },
-    { encoding: 'latin1' },
-  );
+])('reads a Windows zip whose names are in %s', async (_, bytes, name) => {
+  const zip = zipOf({ [`${bytes}/raft.go`]: raftGo(), [`${bytes}/${bytes}.md`]: '' }, { encoding: 'latin1' });
   expect(await filesIn(zip)).toEqual([`${name}/raft.go`, `${name}/${name}.md`]);
+});
+
+testWithRawNames()('students whose names are in another code page stay whole and apart', async () => {
+  // The first two differ only after a byte that equals a backslash. The third is also valid UTF-8.
+  const names = ['\x95\x5C\x94\xAD', '\x95\x5C\x8D\x82', '\xC2\xA5', '2024001\xD5\xC5'];
+  const files = names.flatMap((name) => [
+    [`${name}/raft.go`, raftGo()],
+    [`${name}/\xB1\xA8\xB8\xE6.md`, ''],
+  ]) as [string, string][];
+  await writeFile(folder.path('../all.zip'), zipOf(Object.fromEntries(files), { encoding: 'latin1' }));
+  const found = await readClass(folder.path('../all.zip'), { out: folder.path('../grades') });
+  expect(found.ignored).toEqual([]);
+  expect(found.submissions).toMatchObject(names.map(() => ({ manifest: { course: expect.anything() } })));
+  expect(found.submissions.filter(({ id }) => id.startsWith('2024001'))).toHaveLength(1);
+});
+
+testWithRawNames()('a backslash separates names in code page 437 too', async () => {
+  const zip = zipOf({ '\x9Abung\\raft.go': raftGo() }, { encoding: 'latin1' });
+  expect(await filesIn(zip)).toEqual(['Übung/raft.go']);
 });
 
 test.each([0, 3])('backslashes separate folders in a zip of system %d', async (system) => {

@@ -11,7 +11,7 @@ import { LabError } from '../../../support/lab-error.ts';
 import { FolderError, type FolderEntry } from '../../../support/read-folder.ts';
 import { contentDigest } from './content-digest.ts';
 import { stemOf } from '../../../hosts/project/file-names.ts';
-import { withUsableNames } from './legacy-names.ts';
+import { withUsableNames } from './usable-names.ts';
 import { stageOnce } from './staging.ts';
 import { submissionLimits } from './submission.ts';
 import { withRawNames } from './zip-names.ts';

@@ -5,6 +5,7 @@
 import { isUtf8 } from 'node:buffer';
 import { mkdir, readdir, rename } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import iconv from 'iconv-lite';
 import { FolderError } from '../../../support/read-folder.ts';
 
 interface Leaf {
@@ -25,13 +26,10 @@ const slash = Buffer.from('/');
 export async function withUsableNames(from: string, to: string): Promise<string> {
   const leaves = await leavesOf(from);
   if (leaves.every(({ path }) => isUtf8(path) && !path.includes('\\'))) return from;
-  const decode = decoderFor(leaves.map(({ path }) => path).filter((path) => !isUtf8(path)));
   const files = new Map<string, Buffer>();
   const folders = new Set([to]);
   for (const { path, isFolder } of leaves) {
-    // Decode before replacing backslashes: in Shift-JIS and GBK, the second byte of a character may equal
-    // `\`.
-    const name = (isUtf8(path) ? path.toString() : decode(path)).replaceAll('\\', '/');
+    const name = decodePath(path);
     if (name.split('/').includes('..')) throw new FolderError('one of its paths points outside the archive');
     const target = join(to, name);
     if (isFolder || name.endsWith('/')) folders.add(target);
@@ -66,28 +64,23 @@ async function leavesOf(root: string): Promise<Leaf[]> {
   return leaves;
 }
 
-/** The upper half of code page 437, which `TextDecoder` does not support. */
-const cp437 =
-  'ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜ¢£¥₧ƒáíóúñÑªº¿⌐¬½¼¡«»░▒▓│┤╡╢╖╕╣║╗╝╜╛┐└┴┬├─┼╞╟╚╔╩╦╠═╬╧╨╤╥╙╘╒╓╫╪┘┌█▄▌▐▀αßΓπΣσµτΦΘΩδ∞φε∩≡±≥≤⌠⌡÷≈°∙·√ⁿ²■\u00A0';
+/** After any other byte, `\` may be the second byte of a character, as in GBK. Splitting there could join two students. */
+const separator = /\/|(?<![\x80-\xFF])\\/;
+const backslashInName = '\u29F5';
 
 /**
- * Returns a decoder for the file names of an archive. An archive does not record its code page, so the code
- * page is guessed from all names together. A wrong guess only affects how the names look.
+ * A name in a zip is in UTF-8, or else in code page 437 (appendix D of PKWARE's APPNOTE). A name that really is in
+ * another code page looks wrong, but stays distinct, and keeps its ASCII characters.
  */
-function decoderFor(names: readonly Buffer[]): (name: Buffer) => string {
-  const all = Buffer.concat(names.flatMap((name) => [name, slash]));
-  const fits = (encoding: string): boolean => {
-    const text = new TextDecoder(encoding).decode(all);
-    // The right code page yields at least two adjacent Chinese or Japanese characters. A wrong one tends to
-    // yield invalid, half-width or private-use characters.
-    return !/[\uFFFD\uFF61-\uFF9F\p{Co}]/u.test(text) && /[\u3040-\u30FF\u4E00-\u9FFF]{2}/.test(text);
-  };
-  const isGb2312 = all.every((byte) => byte < 0x80 || byte > 0xa0);
-  const encoding = (isGb2312 ? ['gbk', 'shift_jis'] : ['shift_jis', 'gbk']).find(fits);
-  if (encoding !== undefined) return (name) => new TextDecoder(encoding).decode(name);
-  if (all.every((byte) => byte < 0x80 || byte >= 0xc0)) return (name) => name.toString('latin1');
-  return (name) =>
-    name
-      .toString('latin1')
-      .replaceAll(/[\x80-\xFF]/g, (character) => cp437.charAt(character.charCodeAt(0) - 0x80));
+function decodePath(path: Buffer): string {
+  return path
+    .toString('latin1')
+    .split(separator)
+    .map((name) => Buffer.from(name, 'latin1'))
+    .map((name) =>
+      isUtf8(name)
+        ? name.toString().replaceAll('\\', '/')
+        : iconv.decode(name, 'cp437').replaceAll('\\', backslashInName),
+    )
+    .join('/');
 }
