@@ -243,7 +243,7 @@ describeWithWasm()('a solution', () => {
   });
 
   test('is not charged again when a generated test shows the same harm', async () => {
-    const tests = testsNamed(['replication/search-1', 'persistence/random-1', 'snapshots/search-1']);
+    const tests = testsNamed(['replication/search-1', 'persistence/episode-1', 'snapshots/search-1']);
     expect(await outcomesOf('panics-in-start', tests)).toMatchObject([
       { outcome: 'failed', counterexample: { needs: 'replication', harm: { kind: 'crash' } } },
       undefined,

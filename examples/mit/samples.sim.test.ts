@@ -10,7 +10,7 @@ import { findingsOf } from '../../lab/conformance/runner/findings.ts';
 import type { TestResult } from '../../lab/conformance/runner/test-result.ts';
 import { unsupportedDesign } from '../../lab/formats/history/limits.ts';
 import { searchPlan } from '../../lab/formats/plan/generate/plan-shape.ts';
-import { runRulesJob } from '../../lab/teach/grade/work/rules-job.ts';
+import { gradedCases } from '../../lab/teach/grade/testdata/graded-cases.ts';
 import type { BuiltNode } from '../../lab/hosts/choose-cluster.ts';
 import { buildCourseWasm } from '../../lab/teach/raftgo/build-wasm.ts';
 import { describeWithWasm } from '../../lab/teach/raftgo/testing/test-with-wasm.ts';
@@ -197,8 +197,7 @@ describeWithWasm()('a solution', () => {
       await testbedOf(node, localHost(node, goSimulator(simulated))),
       new AbortController(),
     ];
-    return (await runRulesJob(testbed, { out: out.path, signal }, { questions: ['one-vote'] })).outcome
-      .checks[0];
+    return (await gradedCases(testbed, { out: out.path, signal }, { cases: ['one-vote'] }))[0];
   }
 
   test.each(

@@ -1,44 +1,43 @@
 import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join, relative, resolve } from 'node:path';
+import { join, relative } from 'node:path';
 import { Option, type Command } from 'commander';
-import { parseArgsStringToArgv } from 'string-argv';
 import { countOf } from '../support/count-of.ts';
 import { checkSkeleton } from '../teach/raftgo/go-test/check-skeleton.ts';
-import { classWaivers, gradedSoFar } from '../teach/grade/class-rubric.ts';
-import { classSubmissions } from '../teach/grade/class-submissions.ts';
+import { classWaivers, gradedSoFar, requireSameLab } from '../teach/grade/class-rubric.ts';
+import {
+  otherVersionIn,
+  recordedGrades,
+  requireSameClass,
+  showGrades,
+} from '../teach/grade/class-version.ts';
+import { readClass } from '../teach/grade/submission/find-submissions.ts';
+import { describeVersion } from '../teach/grade/work/journal-lines.ts';
 import { describeClocks } from '../teach/grade/outputs/describe-clock.ts';
 import { isFinal, publish } from '../teach/grade/outputs/published-grade.ts';
 import { summaryLines } from '../teach/grade/outputs/summary.ts';
-import { readOverrides, requireSafePlace } from '../teach/grade/review/read-overrides.ts';
+import { readOverrides, requireSafePlace, scoresOfRubric } from '../teach/grade/review/read-overrides.ts';
 import type { ReviewedGrade } from '../teach/grade/review/reviewed-grade.ts';
-import { chosenRubric, type RubricChoice } from '../teach/grade/rubric/chosen-rubric.ts';
+import { chosenRubric } from '../teach/grade/rubric/chosen-rubric.ts';
 import { courseRubric } from '../teach/grade/rubric/read-rubric.ts';
-import { serviceRubrics } from '../teach/grade/rubric/read-rubric.ts';
 import { rubricPoints, waiversOf } from '../teach/grade/rubric/rubric.ts';
-import type { SlurmOptions } from '../teach/grade/slurm/grade-with-slurm.ts';
 import { classListing } from '../teach/grade/submission/class-listing.ts';
 import { parseShare, type Share } from '../teach/grade/submission/share.ts';
 import { isCourse } from '../teach/grade/submission/submission.ts';
 import { clocks, type GradingClock } from '../teach/grade/work/task.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
-import { shellWord } from '../support/shell-word.ts';
 import { inconclusiveExitCode } from './exit-codes.ts';
+import { defaultSlurmJobsMax, slurmJobs, type SlurmCommandOptions } from './grade-slurm.ts';
 import { defaultJobs, runWorker, workerNameOption, type WorkerOptions } from './grade-worker.ts';
 import { interruptSignal } from './interrupt.ts';
 import { logLine } from './log-line.ts';
 import { numberOption } from './option-values.ts';
 import { addSandboxOptions, sandboxFlags, sandboxSettingsOf } from './sandbox-options.ts';
 
-interface GradeCommandOptions extends WorkerOptions, RubricChoice {
+interface GradeCommandOptions extends WorkerOptions, SlurmCommandOptions {
   readonly worker?: true;
-  readonly out: string;
-  readonly cluster: 'process' | 'docker';
   readonly clock?: GradingClock;
-  /** The number of Slurm jobs, or true to derive it from the number of submissions. */
-  readonly slurm?: number | true;
-  readonly slurmOptions?: string;
   readonly share?: Share;
   readonly overrides?: string;
   readonly regrade: boolean;
@@ -51,11 +50,6 @@ interface GradeCommandOptions extends WorkerOptions, RubricChoice {
  * waiting submission costs only the memory for its archive in Redis.
  */
 const defaultQueued = 64;
-/**
- * Upper limit of the default number of Slurm jobs. More jobs would not be faster: most Slurm clusters would
- * queue them, and each job must first measure its machine's speed.
- */
-const defaultSlurmJobsMax = 32;
 /** Maximum number of ignored files that are listed per reason before grading starts. */
 const listedNamesMax = 20;
 const interruptedExitCode = 4;
@@ -183,7 +177,7 @@ function overridesOption(): Option {
 /** Lists the submissions without writing to `--out`. Returns exit code 0 unless one is unreadable or in doubt. */
 async function listSubmissions(directory: string, options: GradeCommandOptions): Promise<number> {
   await using staging = await mkdtempDisposable(join(tmpdir(), 'raft-lab-list-'));
-  const found = await classSubmissions(directory, { ...options, logLine, staging: staging.path });
+  const found = await readClass(directory, { ...options, staging: staging.path });
   process.stdout.write(`${classListing(found).join('\n')}\n`);
   const isClear = found.submissions.every(
     ({ manifest, doubt }) => !('cause' in manifest) && doubt === undefined,
@@ -192,24 +186,37 @@ async function listSubmissions(directory: string, options: GradeCommandOptions):
 }
 
 async function gradeClass(directory: string, options: GradeCommandOptions): Promise<number> {
-  const waive = await classWaivers(options, options.out);
-  const { rubric, skeleton } = await chosenRubric({ ...options, waive });
-  const found = await classSubmissions(directory, { ...options, logLine });
+  const { out, queue, cluster, clock, slurm } = options;
+  const waive = await classWaivers(options, out);
+  const { rubric, skeleton } = await chosenRubric({ ...options, waive }, logLine);
+  const found = await readClass(directory, options);
   const { submissions } = found;
   if (options.skeleton !== undefined)
-    await requireSafePlace('The skeleton', options.skeleton, { ...found, out: options.out });
+    await requireSafePlace('The skeleton', options.skeleton, { ...found, out });
+  await requireSameLab(rubric, out);
+  const waived = waiversOf(rubric);
+  if (waived.length > 0) logLine(`Waived for the whole class: ${waived.join(', ')}`);
+  const other = await otherVersionIn(out);
+  if (other !== undefined && !options.regrade) {
+    const recorded = await recordedGrades(out, { rubric, cluster });
+    requireSameClass(recorded, { rubric, cluster, submissions }, out);
+    return printGrades(
+      await showGrades(recorded, { ...found, out, logLine, overridesFile: options.overrides }),
+      out,
+    );
+  }
+  if (other !== undefined)
+    logLine(`${out} was graded by ${describeVersion(other.lab)}. All tests now run again with this one.`);
   const overrides =
     options.overrides === undefined
       ? undefined
-      : await readOverrides(options.overrides, { ...found, rubric, out: options.out });
+      : await readOverrides(options.overrides, { ...found, scoresOf: scoresOfRubric(rubric), out });
   for (const line of classListing(found, listedNamesMax)) logLine(line);
   const jobs = options.jobs ?? (options.queue === undefined ? defaultJobs : defaultQueued);
   const workers = Math.min(jobs, submissions.length);
   logLine(
     `${rubric.title}: ${rubricPoints(rubric)} points, ${countOf(submissions.length, 'submission')}, ${workers} at a time${options.slurm === undefined ? '' : ' in each job'}, into ${options.out}`,
   );
-  const waived = waiversOf(rubric);
-  if (waived.length > 0) logLine(`Waived for the whole class: ${waived.join(', ')}`);
   if ((options.rubric ?? options.part ?? skeleton) === undefined && submissions.some(isCourse))
     logLine(
       `This rubric is for the lab's tutorial. For MIT's course or TinyKV, add --skeleton with your copy of the course, or --rubric ${relative('.', courseRubric)}.`,
@@ -219,10 +226,9 @@ async function gradeClass(directory: string, options: GradeCommandOptions): Prom
       'This share of the grading is empty: the submissions were split into more shares than there are submissions.',
     );
   using interrupt = interruptSignal();
-  const { out, queue, cluster, clock, slurm, regrade } = options;
   const { signal } = interrupt;
   // A class that was started with this skeleton can go on.
-  if (options.skeleton !== undefined && (await gradedSoFar(out)).rubrics.at(-1)?.skeleton !== rubric.skeleton)
+  if (options.skeleton !== undefined && (await gradedSoFar(out)).outline?.rubric.skeleton !== rubric.skeleton)
     await checkSkeleton(options.skeleton, rubric.service, signal);
   // Loaded lazily, because the grader is slow to load and `--list` does not need it.
   const { grade } = await import('../teach/grade/grade.ts');
@@ -245,7 +251,6 @@ async function gradeClass(directory: string, options: GradeCommandOptions): Prom
           ]),
           cluster,
           clock,
-          regrade,
           overrides,
           signal,
           logLine,
@@ -253,7 +258,6 @@ async function gradeClass(directory: string, options: GradeCommandOptions): Prom
       : await gradeWithSlurm({
           gradedClass: { submissions, rubric, cluster, clock },
           out,
-          regrade,
           overrides,
           signal,
           logLine,
@@ -264,45 +268,6 @@ async function gradeClass(directory: string, options: GradeCommandOptions): Prom
     return interruptedExitCode;
   }
   return printGrades(grades, options.out);
-}
-
-/**
- * Returns the number of Slurm jobs, the command that each job runs, and the options for sbatch.
- * @param workers the number of submissions that one job grades in parallel
- */
-function slurmJobs(
-  options: GradeCommandOptions,
-  directory: string,
-  submissions: number,
-  workers: number,
-): Pick<SlurmOptions, 'jobs' | 'command' | 'options'> {
-  const { rubric, step, waive, part, skeleton, out, cluster, slurm, slurmOptions: given = '' } = options;
-  if (!relative(resolve(directory), resolve(out)).startsWith('..'))
-    throw usage(
-      `${out} is inside ${directory}, where a grading job would treat the output folder as a submission. Choose another --out.`,
-    );
-  const lab = [process.execPath, ...process.execArgv, process.argv[1] ?? ''];
-  const absolute = (path?: string): string | undefined => (path === undefined ? undefined : resolve(path));
-  const shared = {
-    rubric: serviceRubrics.has(rubric ?? '') ? rubric : absolute(rubric),
-    step,
-    waive,
-    part,
-    skeleton: absolute(skeleton),
-    cluster,
-    jobs: String(workers),
-  };
-  const sharedFlags = Object.entries(shared).flatMap(([name, value]) =>
-    value === undefined ? [] : [`--${name}`, value],
-  );
-  const words = [...lab, 'grade', resolve(directory), ...sharedFlags, ...sandboxFlags(options)]
-    .map(shellWord)
-    .join(' ');
-  return {
-    jobs: typeof slurm === 'number' ? slurm : Math.min(Math.ceil(submissions / workers), defaultSlurmJobsMax),
-    command: (share, shareOut) => `${words} --share ${share} --out ${shareOut}`,
-    options: ['--cpus-per-task', String(workers), ...parseArgsStringToArgv(given)],
-  };
 }
 
 function addMergeCommand(grade: Command, finish: (exitCode: number) => void): void {

@@ -1,9 +1,9 @@
 /** `raft-lab verify --part` and `verify --rubric`: runs the tests that grade a node, without points. */
 import { commandFor, describeNode, nodeArguments, type NodeSpec, isStarter } from '../cluster/node-spec.ts';
 import { diskFaultItems, diskFaultNotice } from '../teach/grade/disk-fault-items.ts';
-import { gradedStages } from '../teach/grade/rubric/graded-stages.ts';
-import { partsLeft, partStages, rubricFor } from '../teach/grade/rubric/part-stages.ts';
-import { partsNamed, type Part } from '../teach/grade/rubric/rubric.ts';
+import { partsLeft, rubricStages } from '../teach/grade/rubric-tests/verify-stages.ts';
+import { rubricFor } from '../teach/grade/rubric/read-rubric.ts';
+import { withParts, type Part } from '../teach/grade/rubric/rubric.ts';
 import { withSavedReproducers } from '../prepare/suites.ts';
 import { probeDisks } from '../conformance/stages/probe-disks.ts';
 import { readRubricProgress, type SavedProgress } from '../stages/progress.ts';
@@ -34,15 +34,15 @@ export async function verifyRubric(
   options: RubricOptions,
 ): Promise<number> {
   const { fromStart, json } = options;
-  const rubric = await rubricFor(spec, options.rubric);
-  const only = partsNamed(options.part, rubric);
+  const rubric = withParts(await rubricFor(spec, options.rubric), options.part);
+  const isSelected = options.part !== undefined;
   const progress = await progressOf(spec, context.out, options);
-  const isResuming = only === undefined && progress?.outcomes.size !== 0;
+  const isResuming = !isSelected && progress?.outcomes.size !== 0;
   const testbed = await buildTestbed(spec, context);
-  const noDiskFaults = await announceSkips(partsLeft(rubric, { only, progress }), testbed, json);
-  const parts = partStages(testbed, rubric, { only, progress, noDiskFaults });
-  const ofItems = fromStart ? parts : await withSavedReproducers(testbed, context.out, parts);
-  const groups = await gradedStages(testbed, rubric, only, ofItems);
+  const noDiskFaults = await announceSkips(partsLeft(rubric.parts, { isSelected, progress }), testbed, json);
+  const groups = await rubricStages(testbed, rubric, { isSelected, progress, noDiskFaults }, async (parts) =>
+    fromStart ? parts : withSavedReproducers(testbed, context.out, parts),
+  );
   const steps = await readSteps();
   const explain: Subject['explain'] =
     spec.program.kind === 'course' ? undefined : (verdict) => withTeachingStep(steps, verdict);
@@ -50,12 +50,12 @@ export async function verifyRubric(
   const resuming = '\nResuming after the items that have passed. Use --from-start to start over.';
   const { exitCode, screen } = await showStages({ node: testbed.node, explain }, groups, context, {
     title: `Verifying ${describeNode(spec)}${isResuming ? resuming : ''}`,
-    rerun: [command, ...flag('--rubric', options.rubric), ...flag('--part', only?.join())].join(' '),
+    rerun: [command, ...flag('--rubric', options.rubric), ...flag('--part', options.part)].join(' '),
     afterPass: [['all stages', `${command}${isStarter(spec) ? ' --all-stages' : ''}`]],
     json,
   });
   // Every item has passed or was skipped, so the next call starts over.
-  if (screen === undefined && only === undefined) progress?.outcomes.clear();
+  if (screen === undefined && !isSelected) progress?.outcomes.clear();
   await progress?.save();
   return exitCode;
 }

@@ -41,10 +41,10 @@ export const laterLabs = (): Promise<typeof laterLab> => import('./stages/later-
 
 /** Returns the tests that grade these parts of the node's default rubric, such as `election,replication`. */
 export async function stagesOfParts(testbed: Testbed<Simulator>, parts: string): Promise<StageGroups> {
-  const { partStages, rubricFor } = await import('./grade/rubric/part-stages.ts');
-  const { partsNamed } = await import('./grade/rubric/rubric.ts');
-  const rubric = await rubricFor(testbed.node.spec);
-  return partStages(testbed, rubric, { only: partsNamed(parts, rubric) });
+  const { rubricStages } = await import('./grade/rubric-tests/verify-stages.ts');
+  const { rubricFor } = await import('./grade/rubric/read-rubric.ts');
+  const { withParts } = await import('./grade/rubric/rubric.ts');
+  return rubricStages(testbed, withParts(await rubricFor(testbed.node.spec), parts), { isSelected: true });
 }
 
 /** Returns the testbed of a key-value service, or undefined if the node is none. */

@@ -96,8 +96,8 @@ test('with neighbours, each scenario and episode of a service also gets the fina
 
 test.each([
   'election/search-1',
-  'reads/random-1',
-  'election/random-0',
+  'reads/episode-1',
+  'election/episode-0',
   'election/',
   'kv/search-1',
   'election/failover/0',

@@ -19,7 +19,7 @@ import type { Scenario } from '../../scenario/scenario.ts';
 export type CounterexampleTest =
   | ({ readonly kind: 'handwritten' } & HandwrittenScenario)
   | {
-      readonly kind: 'episode' | 'random' | 'search';
+      readonly kind: 'episode' | 'search';
       readonly name: string;
       readonly topic: Topic;
       readonly seed: number;
@@ -67,33 +67,17 @@ export const usualNeighbours: Readonly<Record<Topic, number>> = {
   'kv-snapshots': 65,
 };
 
-/** The files of `catalogue/released/`, which a rubric without `episodes` has in their place. */
-const releasedScenarios: Readonly<Partial<Record<Topic, number>>> = {
-  election: 2,
-  replication: 6,
-  persistence: 4,
-  snapshots: 8,
-};
-
 /** Adds the final check to a handwritten scenario or an episode of a service. Its neighbours always have it. */
 const finalSuffix = '/final';
 
-export function generatedNames(topic: Topic, kind: 'episode' | 'random' | 'search', count = 0): string[] {
+export function generatedNames(topic: Topic, kind: 'episode' | 'search', count = 0): string[] {
   return Array.from({ length: count }, (_, at) => `${topic}/${kind}-${at + 1}`);
 }
 
-export function scenarioNames(
-  topic: Topic,
-  episodes: number | undefined,
-  hasLimits = true,
-  neighbours = 0,
-): string[] {
+export function scenarioNames(topic: Topic, episodes: number, hasLimits = true, neighbours = 0): string[] {
   const namesIn = (all: readonly HandwrittenScenario[]): string[] =>
     all.filter((each) => each.topic === topic).map(({ name }) => name);
-  const generated =
-    episodes === undefined
-      ? generatedNames(topic, 'random', releasedScenarios[topic])
-      : generatedNames(topic, 'episode', episodes);
+  const generated = generatedNames(topic, 'episode', episodes);
   return [
     ...namesIn([...handwrittenScenarios, ...(hasLimits ? limitScenarios : [])]),
     // A bug may show in every final check. So that check is no part of a handwritten test, and can only set a cap.
@@ -160,11 +144,7 @@ export function testNamed(name: string): NamedTest | undefined {
   // Every plan of the search has writes, and the lab's own clients.
   if (stem === `${topic}/search-` && topic !== 'election' && !isServiceTopic(topic))
     return { kind: 'search', name, topic, seed };
-  if (stem === `${topic}/random-` && seed <= (releasedScenarios[topic] ?? 0))
-    return { kind: 'random', name, topic, seed };
-  return stem === `${topic}/random-` || stem === `${topic}/episode-`
-    ? { ...episodeOf(topic, seed), name }
-    : undefined;
+  return stem === `${topic}/episode-` ? { ...episodeOf(topic, seed), name } : undefined;
 }
 
 /** One episode in four is all random. In the others, the openings take turns, and a race gets three. */
@@ -194,10 +174,7 @@ export function scenarioOf(test: NamedTest): Scenario {
     const scenario = neighbour?.scenario() ?? parseScenario(builtInText(opening), { file: opening });
     return hasFinalCheck(test) ? withFinalCheck(scenario) : scenario;
   }
-  if (test.kind !== 'episode')
-    return parseScenario(builtInText(test.kind === 'random' ? `released/${test.name}` : test.name), {
-      file: test.name,
-    });
+  if (test.kind !== 'episode') return parseScenario(builtInText(test.name), { file: test.name });
   const { topic, seed, opening: name } = test;
   const opening = name === undefined ? undefined : { name, text: builtInText(name) };
   return drawClockedEpisode(topic, seed, opening, hasFinalCheck(test));

@@ -13,8 +13,6 @@ export interface Purpose {
 export interface SelectedPlan extends Pick<RunOptions, 'plan' | 'name' | 'fixed' | 'diskFaultsOptional'> {
   /** The plan for real time, if a slow machine needs longer limits. */
   readonly realPlan?: Plan;
-  /** Set if the plan runs only in place of test cases that cannot test this node. */
-  readonly isFallback?: boolean;
   /** If set, the run is reported as one check of this name, instead of one for each property. */
   readonly checkName?: string;
 }

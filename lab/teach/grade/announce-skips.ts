@@ -2,7 +2,7 @@
 import { plannedFaults } from '../../formats/plan/scenario/plan-scenarios.ts';
 import { simulatedStarterFaults } from '../../scenario/fault-traits.ts';
 import { diskFaultItems, diskFaultNotice, type DiskFaultItem, type IsSimulated } from './disk-fault-items.ts';
-import { wholePart, type Rubric } from './rubric/rubric.ts';
+import type { Rubric } from './rubric/rubric.ts';
 import type { Grade } from './score/grade.ts';
 import { isCourse, isLabNode, isSimulatedStarter, type SubmissionRecord } from './submission/submission.ts';
 import type { GradedClass } from './work/journal-lines.ts';
@@ -71,7 +71,7 @@ function openItems(
       .filter(({ status }) => openStates.includes(status.state))
       .map(({ name }) => `${part.name}/${name}`),
   );
-  return diskFaultItems(rubric.parts, isCourse(submission), isSimulated).filter(
-    ({ name }) => open.includes(name) || open.includes(`${name.split('/')[0]}/${wholePart}`),
+  return diskFaultItems(rubric.parts, isCourse(submission), isSimulated).filter(({ score }) =>
+    open.includes(score),
   );
 }

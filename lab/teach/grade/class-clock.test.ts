@@ -30,10 +30,10 @@ afterEach(async () => {
   await rm(directory, { recursive: true, force: true });
 });
 
-/** Writes an output folder with one finished job. Without a clock, its journal is as in earlier releases. */
+/** Writes an output folder with one finished job. */
 async function graded(
   name: string,
-  clock: GradingClock | undefined,
+  clock: GradingClock,
   who = ada,
   build: JobOutcome = pass,
 ): Promise<string> {
@@ -54,7 +54,6 @@ test('a new class is graded in virtual time, unless real time is asked for', asy
 testGrading.each([
   ['virtual', 'virtual', 'real'],
   ['real', 'real', 'virtual'],
-  [undefined, 'real', 'virtual'],
 ] as const)(
   'a journal with the clock %s resumes in %s time, and never in %s time',
   async (recorded, same, other) => {
@@ -65,7 +64,6 @@ testGrading.each([
 );
 
 testGrading.each([
-  ['an earlier release', pass, 'real', /real time\./],
   ['this release', { ...pass, isSimulated: true }, 'virtual', /virtual time/],
   [
     'this release, with edited plumbing',
@@ -88,8 +86,8 @@ testGrading.each([
 
 testGrading('shares with different clocks are merged only if one of them has no raft.go', async () => {
   const virtual = await graded('virtual', 'virtual');
-  const real = await graded('real', undefined, student('bob'));
-  const other = await graded('other', undefined, submission({}, 'eve'));
+  const real = await graded('real', 'real', student('bob'));
+  const other = await graded('other', 'real', submission({}, 'eve'));
   const out = join(directory, 'out');
   await expect(merge([virtual, real], out, logLine)).rejects.toMatchObject({ code: 'usage' });
   expect(await merge([other, virtual], out, logLine)).toHaveLength(2);

@@ -1,8 +1,8 @@
 /** Determines whether a class is graded in virtual or in real time. */
 import { usage } from '../../support/lab-error.ts';
 import { gradedSoFar, type ClassRubricOptions } from './class-rubric.ts';
-import { dependsOnClock, isCourse, isSimulatedStarter } from './submission/submission.ts';
-import type { GradedClass, JobLine } from './work/journal-lines.ts';
+import { dependsOnClock } from './submission/submission.ts';
+import type { GradedClass } from './work/journal-lines.ts';
 import type { GradingClock } from './work/task.ts';
 
 /**
@@ -14,16 +14,9 @@ export async function classClock(
   wanted: GradingClock | undefined,
   { out, submissions, logLine }: ClassRubricOptions & Pick<GradedClass, 'submissions'>,
 ): Promise<GradingClock> {
-  const { gradedClass, jobs } = await gradedSoFar(out);
-  const recorded = gradedClass?.clock;
-  if (jobs.length === 0) return wanted ?? recorded ?? 'virtual';
-  const clock = recorded ?? 'real';
-  if (
-    clock === 'virtual' &&
-    !submissions.some(isCourse) &&
-    hasFormerStarter(gradedClass?.submissions ?? [], jobs)
-  )
-    return 'real';
+  const { outline, jobs } = await gradedSoFar(out);
+  const clock = outline?.clock ?? 'virtual';
+  if (jobs.length === 0) return wanted ?? clock;
   if (!submissions.some(dependsOnClock)) return clock;
   if (wanted !== undefined && wanted !== clock)
     throw usage(
@@ -32,15 +25,4 @@ export async function classClock(
   if (wanted === undefined && clock === 'real')
     logLine(`Continuing in real time, in which ${out} was graded. A new --out would use virtual time.`);
   return clock;
-}
-
-/** Earlier releases ran starters in real time whatever the clock of their class was, and recorded no reason. */
-function hasFormerStarter(submissions: GradedClass['submissions'], jobs: readonly JobLine[]): boolean {
-  const starters = submissions.filter(isSimulatedStarter).map(({ digest }) => digest);
-  return jobs
-    .filter(({ job, digest }) => job === 'prepare' && starters.includes(digest))
-    .some(
-      ({ outcome }) =>
-        outcome.verdict === 'pass' && (outcome.isSimulated ?? outcome.whyRealTime) === undefined,
-    );
 }

@@ -15,8 +15,16 @@ export async function classDecisions(
   { out, overrides, logLine }: DecisionOptions,
   merged: readonly DecisionRecord[] = [],
 ): Promise<DecisionRecord[]> {
-  const recorded = (await gradedSoFar(out)).gradedClass?.decisions ?? [];
-  const before = currentDecisions([...recorded, ...merged]);
+  const recorded = (await gradedSoFar(out)).outline?.decisions ?? [];
+  return updatedDecisions([...recorded, ...merged], overrides, logLine);
+}
+
+export function updatedDecisions(
+  records: readonly DecisionRecord[],
+  overrides: Overrides | undefined,
+  logLine: DecisionOptions['logLine'],
+): DecisionRecord[] {
+  const before = currentDecisions(records);
   const decided = before.filter(({ decision }) => decision !== undefined).map(({ submission }) => submission);
   if (overrides === undefined && decided.length > 0)
     logLine(

@@ -1,57 +1,170 @@
 /**
- * Keeps the results of different versions of the lab apart. A test can change under the same name, so only the version
- * that began a class runs tests for it.
+ * Keeps the versions of the lab apart. A test can change under the same name, and so can the formula. So only the
+ * version that graded a class tests and scores it, and any other shows the grades that were recorded.
  */
-import { join } from 'node:path';
+import { existsSync } from 'node:fs';
+import { copyFile, readFile, stat } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { gradesInGradebook, unsignedJobs } from '../../formats/migrate/unrecorded-grades.ts';
+import type { RecordedGrade } from '../../formats/recorded-grade.ts';
 import { someNames } from '../../hosts/project/file-names.ts';
-import { usage } from '../../support/lab-error.ts';
-import { labDigest, labVersion } from '../../support/lab-version.ts';
-import { gradedSoFar, type ClassRubricOptions } from './class-rubric.ts';
+import { messageOf, usage, type LabError } from '../../support/lab-error.ts';
+import { updatedDecisions } from './class-decisions.ts';
+import { gradedSoFar, waiversIn, type ClassRubricOptions } from './class-rubric.ts';
 import { outputsIn } from './outputs/outputs.ts';
+import type { DecisionRecord } from './review/decision.ts';
+import { readOverrides, type OverriddenClass } from './review/read-overrides.ts';
+import { feedbackPage, gradeFromRecord, recordOf } from './review/recorded-grade.ts';
 import { reviewedGrade, type ReviewedGrade } from './review/reviewed-grade.ts';
-import { describeVersion, type GradedClass } from './work/journal-lines.ts';
+import {
+  classOutlineSchema,
+  describeVersion,
+  ownVersion,
+  type GradedClass,
+  type GradesLine,
+} from './work/journal-lines.ts';
 import { journalName, openJournal } from './work/journal.ts';
-import { hasUnsignedJobs } from './work/unsigned-journal.ts';
 
-export const ownVersion = `${labVersion()}+${labDigest()}`;
+type Requested = Pick<GradedClass, 'rubric' | 'cluster'>;
 
-/** Returns the version whose results count in `out`. That is this one for a new class, and with `regrade`. */
-export async function classVersion({
-  out,
-  regrade = false,
-  logLine,
-}: ClassRubricOptions): Promise<GradedClass['lab']> {
-  const { gradedClass, jobs } = await gradedSoFar(out);
-  const isBegun = jobs.length > 0 || (await hasUnsignedJobs(join(out, journalName)));
-  const recorded = isBegun ? gradedClass?.lab : ownVersion;
-  if (!regrade) return recorded;
-  if (recorded !== ownVersion)
-    logLine(`${out} was graded by ${describeVersion(recorded)}. All tests now run again with this one.`);
-  return ownVersion;
+/** Returns the version that has graded into `out`, unless it is this one, or there is no result yet. */
+export async function otherVersionIn(out: string): Promise<{ readonly lab: string | undefined } | undefined> {
+  const { outline, grades } = await gradedSoFar(out);
+  const lab = outline?.lab;
+  if (lab === ownVersion()) return undefined;
+  const isBegun =
+    grades?.grades.some(({ finished }) => finished) === true || (await jobsOf(lab, out)).length > 0;
+  return isBegun ? { lab } : undefined;
+}
+
+async function jobsOf(lab: string | undefined, out: string) {
+  const { outline, otherJobs } = await gradedSoFar(out);
+  if (outline !== undefined || otherJobs.length > 0) return otherJobs.filter((job) => job.lab === lab);
+  return unsignedJobs(await readFile(join(out, journalName), 'utf8').catch(() => ''));
+}
+
+function refusal(out: string, lab: string | undefined, why: string): LabError {
+  return usage(
+    `${out} was graded by ${describeVersion(lab)}, and this is ${ownVersion()}. ${why} Use the other version, or add --regrade to grade the whole class with this one.`,
+  );
 }
 
 /**
- * Writes the outputs of a class that another version has graded, with the instructor's decisions. Runs no test.
- * @throws LabError `usage` if a submission needs one. The grades then stay as they were.
+ * Reads the grades of a folder that another version has graded.
+ * @param requested stands in for a class that the journal does not record
+ * @throws LabError `usage` if it has no grades that can be trusted
  */
-export async function showGrades(
-  gradedClass: GradedClass,
-  { out, logLine }: ClassRubricOptions,
-): Promise<readonly ReviewedGrade[]> {
-  const { lab, rubric, cluster, submissions } = gradedClass;
-  await using cleanup = new AsyncDisposableStack();
-  const journal = await openJournal(cleanup, out, gradedClass, logLine);
-  const grades = submissions.map((submission) =>
-    reviewedGrade({ ...gradedClass, out }, submission, journal.progressOf(submission)),
-  );
-  const versions = `${out} was graded by ${describeVersion(lab)}, and this is ${ownVersion}.`;
-  const unfinished = grades.filter(({ finished }) => !finished).map(({ id }) => id);
-  if (unfinished.length > 0)
-    throw usage(
-      `${versions} Its tests may differ, so it does not grade ${someNames(unfinished)} into that class. Use the other version, or add --regrade to grade the whole class with this one.`,
+export async function recordedGrades(out: string, requested?: Requested): Promise<GradesLine> {
+  const { outline, storedClass, grades, isCutOff } = await gradedSoFar(out);
+  if (grades !== undefined) return grades;
+  const lab = outline?.lab;
+  if (lab !== undefined) throw refusal(out, lab, 'Its grading record is unfinished or damaged.');
+  const [journal, gradebook] = [join(out, journalName), join(out, 'grades.csv')];
+  try {
+    if (isCutOff) throw new Error(`the last lines of ${journal} have no valid signature`);
+    for (const path of [journal, gradebook]) await requireOwnFile(path);
+    const described = outline ?? (requested && classOutlineSchema.parse(requested));
+    if (described === undefined) throw new Error(`${journal} does not record its class`);
+    const nobody = { id: '', digest: '', manifest: { problem: '' } };
+    const parts = requested === undefined ? [] : recordOf(reviewedGrade(requested, nobody, new Map())).parts;
+    const stored = { gradebook: await readFile(gradebook, 'utf8'), storedClass, parts };
+    return { class: described, grades: gradesInGradebook({ ...stored, jobs: await jobsOf(lab, out) }) };
+  } catch (error) {
+    throw refusal(out, lab, `Its grades cannot be taken from ${gradebook}: ${messageOf(error)}.`);
+  }
+}
+
+/** No signature protects such a file. */
+async function requireOwnFile(path: string): Promise<void> {
+  const owners = [0, process.getuid?.(), Number(process.env.SUDO_UID)];
+  const everybody = 0o002;
+  // In a sticky folder such as /tmp, other users cannot replace the file.
+  const sticky = 0o1000;
+  const [folder, file] = [await stat(dirname(path)), await stat(path)];
+  const isOpen = (file.mode & everybody) !== 0 || (folder.mode & (everybody | sticky)) === everybody;
+  if (isOpen || ![folder, file].every(({ uid }) => owners.includes(uid)))
+    throw new Error(
+      `another user can write ${path}, so it may be forged. If you trust it, copy the folder to where only you can write`,
     );
-  logLine(`${versions} No test runs, not even a retry. To grade the class with this version, add --regrade.`);
-  await journal.begin(gradedClass);
-  await outputsIn(out).writeAll(grades, { title: rubric.title, cluster, workers: [] });
+}
+
+/** @throws LabError `usage` if the recorded grades are not those that the command asks for */
+export function requireSameClass(
+  { class: recorded, grades }: GradesLine,
+  { rubric, cluster, submissions }: GradedClass,
+  out: string,
+): void {
+  const choices = (outline: GradesLine['class']): unknown[] => [
+    outline.cluster,
+    new Set(outline.rubric.parts.map(({ name }) => name)),
+    new Set(waiversIn(outline)),
+  ];
+  if (!isDeepStrictEqual(choices(recorded), choices(classOutlineSchema.parse({ rubric, cluster }))))
+    throw refusal(out, recorded.lab, 'It was graded with other parts, other waivers or another --cluster.');
+  const untested = submissions
+    .filter(
+      ({ id, digest }) => !grades.some((each) => each.id === id && each.digest === digest && each.finished),
+    )
+    .map(({ id }) => id);
+  if (untested.length > 0)
+    throw refusal(
+      out,
+      recorded.lab,
+      `Its tests may differ, so it does not grade ${someNames(untested)} into that class.`,
+    );
+}
+
+interface ShowOptions extends ClassRubricOptions, Partial<Pick<OverriddenClass, 'submissions' | 'uploads'>> {
+  readonly overridesFile?: string | undefined;
+}
+
+/**
+ * Applies the instructor's decisions to recorded grades. Only the outputs that those change, or that are missing, are
+ * written, because the others have evidence that this version cannot render.
+ */
+export async function showGrades(recorded: GradesLine, options: ShowOptions): Promise<ReviewedGrade[]> {
+  const { out, overridesFile, logLine } = options;
+  const { lab, cluster, rubric, decisions: earlier = [] } = recorded.class;
+  const overrides =
+    overridesFile === undefined
+      ? undefined
+      : await readOverrides(overridesFile, {
+          ...{ submissions: recorded.grades, ...options },
+          scoresOf: (id) => scoresIn(recorded.grades.find((grade) => grade.id === id)),
+        });
+  const decisions = updatedDecisions(earlier, overrides, logLine);
+  logLine(
+    `${out} was graded by ${describeVersion(lab)}, and this is ${ownVersion()}. The grades are shown as they were, and no test runs. To grade the class with this version, add --regrade.`,
+  );
+  const grades = recorded.grades.map((record) => gradeFromRecord(record, decisions));
+  const pageOf = ({ id }: ReviewedGrade, name = 'index.html'): string => join(out, 'submissions', id, name);
+  const decisionOf = (all: readonly DecisionRecord[], { id }: ReviewedGrade) =>
+    all.find(({ submission }) => submission === id)?.decision;
+  const outdated = grades.filter(
+    (grade) =>
+      !isDeepStrictEqual(decisionOf(earlier, grade), decisionOf(decisions, grade)) ||
+      !existsSync(pageOf(grade)),
+  );
+  const isComplete = ['grades.csv', 'junit.xml', 'index.html'].every((name) => existsSync(join(out, name)));
+  if (outdated.length === 0 && isComplete) return grades;
+
+  await using cleanup = new AsyncDisposableStack();
+  const journal = await openJournal(cleanup, out, { cluster, jobs: new Map() }, logLine);
+  await journal.recordGrades({ ...recorded, class: { ...recorded.class, decisions } });
+  const [outputs, info] = [outputsIn(out), { title: rubric.title, cluster, workers: [] }];
+  for (const grade of outdated) {
+    if (existsSync(pageOf(grade)) && !existsSync(pageOf(grade, feedbackPage)))
+      await copyFile(pageOf(grade), pageOf(grade, feedbackPage));
+    await outputs.writeSubmission(grade, info);
+  }
+  await outputs.writeClass(grades, info);
   return grades;
+}
+
+function scoresIn(grade: RecordedGrade | undefined): Map<string, number> | undefined {
+  const scores = grade?.parts.flatMap((part) =>
+    part.lines.map(({ name, points }) => [`${part.name}/${name}`, points] as const),
+  );
+  return scores && new Map(scores);
 }

@@ -7,7 +7,7 @@ import { needsDiskFaults, type TestCase } from '../../conformance/harness/test-c
 import { affectsDisks, type Plan } from '../../formats/plan/plan.ts';
 import { plannedFaults } from '../../formats/plan/scenario/plan-scenarios.ts';
 import { describeSkip, type Skip } from '../../support/check-outcome.ts';
-import type { Item, Part, RulesItem } from './rubric/rubric.ts';
+import { scoreKey, type Item, type Part, type RulesItem } from './rubric/rubric.ts';
 import { isCourse } from './submission/submission.ts';
 import type { Task } from './work/task.ts';
 
@@ -37,25 +37,26 @@ function casesNeedDiskFaults(
   );
 }
 
-/** With caps or deductions, an item is graded if most of its test cases can run. */
+/** An item is graded if most of its test cases can run. */
 function isSkippedWithoutDisks(
-  { questions, isWeighted }: RulesItem,
+  { cases }: RulesItem,
   labSyncsWrites: boolean,
   isSimulated: IsSimulated,
 ): boolean {
-  const { length } = questions.filter((name) => casesNeedDiskFaults([name], labSyncsWrites, isSimulated));
-  return length > 0 && (isWeighted !== true || 2 * length >= questions.length);
+  const { length } = cases.filter((name) => casesNeedDiskFaults([name], labSyncsWrites, isSimulated));
+  return length > 0 && 2 * length >= cases.length;
 }
 
 export function taskNeedsDiskFaults(task: Task): boolean {
   if (task.kind === 'plan') return planNeedsDiskFaults(task.plan);
-  return task.kind === 'rules' && casesNeedDiskFaults(task.questions, isCourse(task.submission));
+  return task.kind === 'rules' && casesNeedDiskFaults(task.cases, isCourse(task.submission));
 }
 
 export interface DiskFaultItem {
   /** The rubric item's name, in the form `part/item`. */
   readonly name: string;
-  readonly points: number;
+  /** The score that depends on the item. */
+  readonly score: string;
   /**
    * The kind of node for which this item needs disk faults, or undefined if it needs them for all nodes. The
    * two kinds are tested differently: nodes with the `rpc` feature run the item's test cases, and other nodes
@@ -78,17 +79,15 @@ export function diskFaultItems(
     const isPartial = item.kind === 'rules' && plan !== undefined && byPlan !== byCases;
     const onlyFor = byCases ? 'nodes with rpc' : 'nodes without rpc';
     return [
-      { name: `${part.name}/${item.name}`, points: item.points, onlyFor: isPartial ? onlyFor : undefined },
+      { name: `${part.name}/${item.name}`, score: scoreKey(part), onlyFor: isPartial ? onlyFor : undefined },
     ];
   };
   return parts.flatMap((part) => part.items.flatMap((item) => itemOf(part, item)));
 }
 
 export function diskFaultNotice(items: readonly DiskFaultItem[], skip: Skip): string {
-  const lines = items.map(({ name, points, onlyFor }) => {
-    const nodes = onlyFor === undefined ? '' : `, for ${onlyFor}`;
-    if (points === 0) return `  ${name}${nodes}`;
-    return `  ${name} (${points} ${points === 1 ? 'point' : 'points'}${nodes})`;
+  const lines = items.map(({ name, onlyFor }) => {
+    return `  ${name}${onlyFor === undefined ? '' : `, for ${onlyFor}`}`;
   });
   return [
     `These items cannot be fully tested here, because ${describeSkip(skip)}`,

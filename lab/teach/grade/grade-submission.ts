@@ -1,6 +1,6 @@
 /** Grades one submission: lists its jobs, runs them, and scores their outcomes. */
 import { jobRunner, type JobSettings } from './jobs/job-runner.ts';
-import { dueJobs, listJobs } from './jobs/list-jobs.ts';
+import { dueJob } from './jobs/due-job.ts';
 import { describeScore } from './outputs/points.ts';
 import { publish } from './outputs/published-grade.ts';
 import { nextRetry } from './retries.ts';
@@ -21,16 +21,17 @@ export async function gradeSubmission(grading: Grading, submission: Submission, 
   const progress = (): SubmissionProgress => journal.progressOf(submission);
   const { run, attemptsMade } = jobRunner(grading, submission, rank);
   const budget = { attemptsMade, hasDiskFaults: grading.hasDiskFaults?.(submission) ?? false };
-  const jobs = listJobs(rubric, submission);
 
   for (;;) {
-    for (const job of dueJobs(jobs, submission, progress)) if (!(await run(job))) return;
+    const graded = { submission, progress: progress() };
     // A finished grade gets a retry if it leaves points open, and a second opinion if it is very low. A retry, as of
     // the build, can make listed jobs due.
-    const followUp =
-      nextRetry(rubric, submission, progress(), budget) ?? courseTestsJob(rubric, submission, progress());
-    if (followUp === undefined) break;
-    if (!(await run(followUp))) return;
+    const job =
+      dueJob(rubric, graded) ??
+      nextRetry(rubric, graded, budget) ??
+      courseTestsJob(rubric, submission, graded.progress);
+    if (job === undefined) break;
+    if (!(await run(job))) return;
   }
   if (signal.aborted) return;
 

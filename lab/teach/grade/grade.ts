@@ -12,8 +12,6 @@ import { announceSkips } from './announce-skips.ts';
 import { classClock } from './class-clock.ts';
 import { classDecisions, type DecisionOptions } from './class-decisions.ts';
 import { ClassProgress } from './class-progress.ts';
-import { classRubric } from './class-rubric.ts';
-import { classVersion, ownVersion, showGrades } from './class-version.ts';
 import { gradeSubmission, type Grading } from './grade-submission.ts';
 import { liveOutputs } from './outputs/live-outputs.ts';
 import { reviewedGrade, type ReviewedGrade } from './review/reviewed-grade.ts';
@@ -35,15 +33,16 @@ export interface GradeOptions
   readonly sandbox?: SandboxSettings;
 }
 
-/** @throws LabError if the outputs cannot be written, or the reference node fails on this machine */
+/**
+ * The results of other versions of the lab in `out` do not count.
+ * @throws LabError if the outputs cannot be written, or the reference node fails on this machine
+ */
 export async function grade(options: GradeOptions): Promise<readonly ReviewedGrade[]> {
-  const { submissions, out, workers, cluster, logLine } = options;
-  const rubric = await classRubric(options.rubric, options);
+  const { submissions, rubric, out, workers, cluster, logLine } = options;
   const clock = await classClock(options.clock, options);
   await using cleanup = new AsyncDisposableStack();
   const decisions = await classDecisions(options);
-  const gradedClass = { cluster, lab: await classVersion(options), clock, rubric, submissions, decisions };
-  if (gradedClass.lab !== ownVersion) return await showGrades(gradedClass, options);
+  const gradedClass = { cluster, clock, rubric, submissions, decisions };
   const journal = await beginGrading(cleanup, out, gradedClass, logLine);
   const copies = submissions.some((submission) => runsHere(submission, options))
     ? await sandboxedWorkFolder(out, options.sandbox ?? strictSettings, logLine)
@@ -65,7 +64,6 @@ export async function grade(options: GradeOptions): Promise<readonly ReviewedGra
     logLine: progress.logLine,
     onProgress: progress.onProgress,
     clock,
-    rubric,
     copies,
     journal,
     pool,
@@ -83,6 +81,7 @@ export async function grade(options: GradeOptions): Promise<readonly ReviewedGra
     }),
   );
   const grades = submissions.map(gradeOf);
+  await journal.finish(gradedClass, grades);
   await outputs.finish(grades);
   return grades;
 }

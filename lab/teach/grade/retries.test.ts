@@ -9,7 +9,6 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { allCases } from '../../conformance/cases/all-cases.ts';
 import { announceSkips } from './announce-skips.ts';
 import { gradeSubmission } from './grade-submission.ts';
-import type { Item, PlanItem, Rubric } from './rubric/rubric.ts';
 import { gradeOf, itemsOf } from './score/grade.ts';
 import {
   examined,
@@ -17,7 +16,8 @@ import {
   noDisks,
   pass,
   skipped,
-  smallRubric,
+  planItem,
+  rubricOfItems,
   submission,
   undecided,
 } from './testdata/small-class.ts';
@@ -30,17 +30,19 @@ let out: string;
 beforeEach(async () => (out = await mkdtemp(join(tmpdir(), 'raft-lab-retries-'))));
 afterEach(() => rm(out, { recursive: true, force: true }));
 
-const quiet = smallRubric.parts[1]?.items[1] as PlanItem;
+const quiet = planItem('quiet', 2.5, [1]);
 const cut = { id: 'cut', afterMs: 100, fault: { kind: 'power-cut', target: 'all' }, forMs: 100 } as const;
+const dark = { ...quiet.plan, schedule: [cut] };
 const about = { points: 1, says: 'Holds.', needs: [] };
 const diskCase = 'vote-survives-restart';
-const items: Item[] = [
+const items = [
   { ...quiet, name: 'quiet' },
-  { ...quiet, name: 'dark', plan: { ...quiet.plan, schedule: [cut] } },
-  { kind: 'rules', name: 'votes', ...about, questions: ['one-vote'] },
-  { kind: 'rules', name: 'saved', ...about, questions: ['gap-refused', diskCase] },
-];
-const rubric: Rubric = { ...smallRubric, parts: [{ name: 'p', says: 'P.', needs: [], judgedBy: [], items }] };
+  { ...quiet, name: 'dark', plan: dark },
+  { kind: 'rules', name: 'votes', ...about, cases: ['one-vote'] },
+  { kind: 'rules', name: 'saved', ...about, cases: ['gap-refused', diskCase] },
+] as const;
+const part = { name: 'p', says: 'P.', needs: [], judgedBy: [] };
+const rubric = rubricOfItems([{ ...part, items }]);
 const ada = submission();
 
 interface Machine {
@@ -58,7 +60,7 @@ const nameOf = (task: Task): string =>
   task.kind === 'plan'
     ? (/p-(\w+)-/.exec(task.run)?.[1] ?? '')
     : task.kind === 'rules'
-      ? task.questions.join()
+      ? task.cases.join()
       : task.kind;
 
 function outcomeOn({ hasDisks, plans, cases, prepare = pass }: Machine, task: Task): JobOutcome {
@@ -67,7 +69,7 @@ function outcomeOn({ hasDisks, plans, cases, prepare = pass }: Machine, task: Ta
   if (task.kind === 'contract') return examined({}, ['rpc']);
   if (task.kind === 'plan')
     return plans?.[nameOf(task)]?.() ?? (nameOf(task) === 'dark' && !hasDisks ? skipped : pass);
-  const checks = ('questions' in task ? task.questions : []).map((check): JobCheck => {
+  const checks = ('cases' in task ? task.cases : []).map((check): JobCheck => {
     const result =
       check === diskCase && !hasDisks ? ({ outcome: 'not-tried', skipped: noDisks } as const) : {};
     return { check, section: '', says: '', text: '', outcome: 'pass', ...result, ...cases?.[check] };
@@ -118,7 +120,7 @@ test('without disk faults, the items that need them are announced, run once, and
   expect(notice.match(/p\/\w+/g)).toEqual(['p/dark', 'p/saved']);
   expect(notice).toContain(noDisks.reason);
   expect(notice).toContain(noDisks.remedy);
-  expect(done).toEqual(['prepare', 'contract', 'quiet', 'dark', `gap-refused,one-vote,${diskCase}`]);
+  expect(done).toEqual(['prepare', 'contract', `gap-refused,one-vote,${diskCase}`, 'quiet', 'dark']);
   expect(states).toEqual({ ...allEarned, dark: 'skipped', saved: 'skipped' });
   expect(grade).toMatchObject({ earned: 3.5, maximum: 3.5, points: 7 });
   expect((await gradeOn({ hasDisks: false })).done).toEqual([]);
@@ -134,8 +136,8 @@ test.each([
   'only what needs a real disk is announced for %s %j in %s time',
   async (_, manifest, clock, cluster, names) => {
     const crashPoints = allCases.flatMap(({ name, crashPlan }) => (crashPlan === undefined ? [] : name));
-    const torn: Item = { kind: 'rules', name: 'torn', ...about, questions: crashPoints };
-    const longer = { ...rubric, parts: rubric.parts.map((part) => ({ ...part, items: [...items, torn] })) };
+    const torn = { kind: 'rules', name: 'torn', ...about, cases: crashPoints } as const;
+    const longer = rubricOfItems([{ ...part, items: [...items, torn] }]);
     const node = submission(manifest);
     const notices: string[] = [];
     await announceSkips(
@@ -158,10 +160,9 @@ test('a machine with disk faults later grades only the skipped items', async () 
 });
 
 test('a failure that a plain kill finds counts, and is final', async () => {
-  const machine = { plans: { dark: () => fail }, cases: { 'gap-refused': { outcome: 'fail' } } } as const;
-  const { states } = await gradeOn({ ...machine, hasDisks: false });
-  expect(states).toMatchObject({ dark: 'lost', saved: 'lost' });
-  expect((await gradeOn({ hasDisks: true })).done).toEqual([]);
+  const { states } = await gradeOn({ plans: { dark: () => fail }, hasDisks: false });
+  expect(states).toMatchObject({ dark: 'lost' });
+  expect((await gradeOn({ hasDisks: true })).done).toEqual([diskCase]);
 });
 
 test('a test case that was inconclusive under load is retried on its own, also by the next grader run', async () => {

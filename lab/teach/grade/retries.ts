@@ -1,14 +1,13 @@
 /** Chooses the jobs to repeat for the points that a grade leaves open, because they were inconclusive or skipped. */
 import { jobAttemptsMax } from '../../support/overload.ts';
-import { selectsCheck } from './rubric/item-selection.ts';
+import { listJobs } from './jobs/due-job.ts';
+import { isGradedByHarm, type Graded } from './rubric-tests/graded-parts.ts';
+import { testFor } from './rubric-tests/item-tests.ts';
+import { selectsCheck } from './rubric/api-checks.ts';
 import type { Item, Rubric } from './rubric/rubric.ts';
-import { gradeOf } from './score/grade.ts';
-import { planJobs, testFor } from './jobs/item-jobs.ts';
-import { listJobs } from './jobs/list-jobs.ts';
-import { isGradedByHarm, searchJobsOf } from './jobs/required-jobs.ts';
-import type { SubmissionRecord } from './submission/submission.ts';
+import { gradeOf, itemsOf } from './score/grade.ts';
 import { isOpen } from './work/attempts.ts';
-import { jobKey, type Job, type SubmissionProgress } from './work/job.ts';
+import { jobKey, type Job } from './work/job.ts';
 import { isMachineFault, type JobSkip } from './work/job-outcome.ts';
 
 export interface RetryBudget {
@@ -23,10 +22,10 @@ export interface RetryBudget {
 /** Returns the next job to retry. Call it once no listed job is due. */
 export function nextRetry(
   rubric: Rubric,
-  submission: SubmissionRecord,
-  progress: SubmissionProgress,
+  graded: Graded,
   { attemptsMade, hasDiskFaults }: RetryBudget,
 ): Job | undefined {
+  const { progress } = graded;
   /**
    * A job that was skipped for lack of disk faults is retried once, and only if disk faults are now
    * available. Any other job gets up to `jobAttemptsMax` attempts, because its problem may be temporary.
@@ -48,63 +47,62 @@ export function nextRetry(
     return checks.filter((check) => isOpen(check) && shouldRetry(key, check.skipped));
   };
 
-  const blocked = listJobs(rubric, submission).find(({ job }) =>
-    isMachineFault(progress.get(jobKey(job))?.outcome),
-  );
-  if (blocked !== undefined) return isRepeated(blocked.job) ? blocked.job : undefined;
+  const jobs = listJobs(rubric, graded);
+  const blocked = jobs.find((job) => isMachineFault(progress.get(jobKey(job))?.outcome));
+  if (blocked !== undefined) return isRepeated(blocked) ? blocked : undefined;
 
-  const basic = (
-    [{ kind: 'prepare' }, { kind: 'contract' }, { kind: 'counterexamples' }, { kind: 'aimed' }] as const
-  ).find(isRepeated);
-  if (basic !== undefined) return basic;
+  const items = ungradedItems(rubric, graded);
+  const cases = items.flatMap(({ test }) => (test.kind === 'rules' ? test.cases : []));
+  const isUndecided = (job: Job): boolean =>
+    progress.get(jobKey(job))?.outcome.verdict === 'undecided' && isRepeated(job);
 
-  const tests = ungradedTests(rubric, submission, progress);
-  if (
-    openChecks('contract').some(({ check, section }) =>
-      tests.some(({ test }) => selectsCheck(test, check, section)),
-    )
-  )
-    return { kind: 'contract' };
-
-  const cases = tests.flatMap(({ test }) => (test.kind === 'rules' ? test.questions : []));
-  if (cases.length > 0 && isRepeated({ kind: 'rules' })) return { kind: 'rules' };
-  // With caps or deductions, an item may have been graded without the test cases that need disk faults.
-  const only = (isGradedByHarm(rubric, { submission, progress }) ? [] : openChecks('rules'))
-    .filter(
-      ({ check, skipped }) =>
-        cases.includes(check) || ((rubric.caps ?? rubric.deductions) && skipped?.lacks) !== undefined,
-    )
-    .map(({ check }) => check);
-  if (only.length > 0) return { kind: 'rules', only };
-
-  const courseTests = openChecks('skeleton-tests').map(({ check }) => check);
-  if (courseTests.length > 0) return { kind: 'skeleton-tests', only: courseTests };
-
-  const others: Job[] = [{ kind: 'skeleton-tests' }, ...searchJobsOf(rubric, { submission, progress })];
-  return [
-    ...tests.flatMap(({ part, test }) => (test.kind === 'plan' ? planJobs(part, test) : [])),
-    ...others.filter((job) => progress.get(jobKey(job))?.outcome.verdict === 'undecided'),
-  ].find(isRepeated);
+  /** Returns what to repeat of a job: all of it, its open checks, or nothing. */
+  const retryOf = (job: Job): Job | false => {
+    switch (job.kind) {
+      case 'contract': {
+        const isAtStake = openChecks(job.kind).some(({ check, section }) =>
+          items.some(({ test }) => selectsCheck(test, check, section)),
+        );
+        return (isRepeated(job) || isAtStake) && job;
+      }
+      case 'rules': {
+        if (job.isFeedback) return false;
+        if (cases.length > 0 && isRepeated(job)) return job;
+        // A part may have been graded without the test cases that need disk faults.
+        const open = openChecks(job.kind).filter(
+          ({ check, skipped }) => cases.includes(check) || skipped?.lacks,
+        );
+        return open.length > 0 && { ...job, cases: open.map(({ check }) => check) };
+      }
+      case 'skeleton-tests': {
+        const tests = openChecks(job.kind).map(({ check }) => check);
+        return tests.length > 0 ? { ...job, tests } : isUndecided(job) && job;
+      }
+      case 'search':
+        return isUndecided(job) && job;
+      case 'plan': {
+        if (job.item === undefined) return isUndecided(job) && job;
+        const isAtStake = items.some(({ part, test }) => part === job.part && test.name === job.item);
+        return isAtStake && isRepeated(job) && job;
+      }
+      case 'prepare':
+      case 'counterexamples':
+      case 'aimed':
+      case 'course-tests':
+        return isRepeated(job) && job;
+    }
+  };
+  return jobs.map(retryOf).find((job) => job !== false);
 }
 
-/**
- * Returns the tests that must run to grade the remaining rubric items. An item that has lost all its points
- * counts as graded, even if its other checks were inconclusive.
- */
-function ungradedTests(
-  rubric: Rubric,
-  submission: SubmissionRecord,
-  progress: SubmissionProgress,
-): { readonly part: string; readonly test: Item }[] {
-  if (progress.get('contract')?.outcome.verdict !== 'examined') return [];
-  if (isGradedByHarm(rubric, { submission, progress })) return [];
-  const { parts } = gradeOf(rubric, submission, progress);
-  return rubric.parts.flatMap(({ name, items }, at) => {
-    const ungraded =
-      parts[at]?.items.filter(({ maximum, points }) => maximum < points).map((item) => item.name) ?? [];
-    const tests = items
-      .filter((item) => (rubric.caps ? ungraded.length > 0 : ungraded.includes(item.name)))
-      .flatMap((item) => testFor(item, progress) ?? []);
-    return tests.map((test) => ({ part: name, test }));
-  });
+/** Returns what grades the items of the parts that have no score. */
+function ungradedItems(rubric: Rubric, graded: Graded): { readonly part: string; readonly test: Item }[] {
+  const { submission, progress } = graded;
+  if (progress.get('contract')?.outcome.verdict !== 'examined' || isGradedByHarm(rubric, graded)) return [];
+  const scores = itemsOf(gradeOf(rubric, submission, progress));
+  return rubric.parts
+    .filter(({ points }, at) => scores[at]?.maximum !== points)
+    .flatMap(({ name, items }) =>
+      items.flatMap((item) => testFor(item, progress) ?? []).map((test) => ({ part: name, test })),
+    );
 }

@@ -6,13 +6,12 @@ import { selectedApiStage } from '../../conformance/api/api-stage.ts';
 import { conformanceStage, type ConformanceOptions } from '../../conformance/stages/conformance-stage.ts';
 import type { ConformanceEvidence } from '../../conformance/stages/evidence.ts';
 import type { ApiEvidence, ApiOptions } from '../../conformance/api/examination.ts';
-import { isUnmet, outcomeOf, skippedStage, type StageResult } from '../../stages/result.ts';
+import { isUnmet, skippedStage, type StageResult } from '../../stages/result.ts';
 import { searchStage } from '../../stages/search/search-stage.ts';
 import type { SearchResult } from '../../stages/search/tally.ts';
 import { untestedOf } from '../../stages/stage-lines.ts';
 import { featureSkip, type StageContext } from '../../stages/stage.ts';
 import type { SimTestbed } from '../../sim/stages/sim-testbed.ts';
-import { needsFallback } from './fallback.ts';
 import { planStage, type PlanEvidence, type PlanStageOptions } from '../../stages/selection/plan-stage.ts';
 import type { Selection } from './selection.ts';
 
@@ -75,12 +74,10 @@ export function selectionStage(testbed: SimTestbed): SelectionStage {
       return;
     }
     if (api.length > 0) yield (evidence.api = await checkApi(context, api, options));
-    if (cases.length > 0) evidence.cases = await testCases(testbed, context, cases, { features, ...options });
-    const fallsBack = plans.some(({ isFallback }) => isFallback) && cannotTest(evidence.cases);
-    if (evidence.cases !== undefined && !fallsBack) yield evidence.cases;
+    if (cases.length > 0)
+      yield (evidence.cases = await testCases(testbed, context, cases, { features, ...options }));
     if (search !== undefined) yield (evidence.search = await searchStage(testbed, context, search, options));
-    for (const plan of plans.filter(({ isFallback }) => fallsBack || isFallback !== true))
-      yield (evidence.run = await planStage(testbed, context, plan, options));
+    for (const plan of plans) yield (evidence.run = await planStage(testbed, context, plan, options));
   }
 
   return async (context, selection, options) => {
@@ -101,7 +98,7 @@ export function selectionStage(testbed: SimTestbed): SelectionStage {
   };
 }
 
-/** Every run of a rubric or the tutorial passes here. Their stored form, and so its digest, lacks this field. */
+/** Every run of a rubric or the tutorial passes here. */
 function withExcusedPauses({ search, plans, ...rest }: Selection): Selection {
   return {
     ...rest,
@@ -121,18 +118,4 @@ function testCases(
   { folder = 'conformance', ...rest }: SelectionOptions,
 ): Promise<StageResult<ConformanceEvidence>> {
   return conformanceStage(testbed, context, { ...rest, cases, folder: `${context.out}/${folder}` });
-}
-
-function cannotTest(cases: SelectionEvidence['cases']): boolean {
-  // A failure ends the selection.
-  if (cases !== undefined && outcomeOf(cases) === 'failed') return false;
-  const { results = [] } = cases?.evidence ?? {};
-  const applicable = results.filter((result) => result.outcome !== 'skipped' || result.cause !== 'feature');
-  const open = applicable.filter(
-    (result) => result.outcome === 'skipped' || result.outcome === 'inconclusive',
-  );
-  const isUnreadable = open.some((result) =>
-    result.outcome === 'skipped' ? result.cause === 'unmapped' : result.isCourseCode === true,
-  );
-  return needsFallback({ decided: applicable.length - open.length, undecided: open.length, isUnreadable });
 }

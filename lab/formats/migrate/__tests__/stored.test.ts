@@ -4,18 +4,12 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { Readable } from 'node:stream';
-import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
-import { testOnLinux } from '../../../support/testing/test-with.ts';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { run as checkHistory } from '../../../../checker/cli/run.ts';
 import { adapterFor } from '../../../adapters/load-adapter.ts';
 import { raftLab } from '../../../cli/testdata/command-line.ts';
 import { readExpectedFailures } from '../../../prepare/read-expected-failures.ts';
-import { grade } from '../../../teach/grade/grade.ts';
-import { formerDigest } from '../../../teach/grade/rubric/former-digest.ts';
 import { readRubric } from '../../../teach/grade/rubric/read-rubric.ts';
-import { findSubmissions } from '../../../teach/grade/submission/find-submissions.ts';
-import { jobContents } from '../../../teach/grade/work/journal.ts';
-import { keyVariable } from '../../../teach/grade/work/journal-key.ts';
 import { generatePlan } from '../../plan/generate/generate-plan.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { readStoredPlan } from '../../plan/read-plan-file.ts';
@@ -86,31 +80,13 @@ test.each(entriesOf(join(first, 'histories')))('the history %s', async (_, file)
   expect(printed.join('').split('\n')[0]).toBe(verdict);
 });
 
-describe('rubrics', () => {
-  test('may use the former names of contract sections', async () => {
-    const { parts } = await readRubric(join(first, 'own-sections.yaml'));
-    expect(parts[0]?.items).toMatchObject([
-      { sections: ['outcomes'] },
-      { sections: ['promises', 'the-cluster-as-a-whole'] },
-      { name: 'all-else' },
-    ]);
-  });
-
-  test.each([
-    ['../testdata/class-rubric.yaml', 'e6246552e71b1c33'],
-    ['../testdata/7d7b012/own-sections.yaml', 'adb24f0ab82a9922'],
-    ['../../../teach/grade/rubrics/default.yaml', '1b1d7e7496689998'],
-  ])('%s keeps the digest by which unsigned journals identify it', async (file, digest) => {
-    expect(formerDigest(await readRubric(join(import.meta.dirname, file)))).toBe(digest);
-  });
-
-  test('produce the same jobs, so that nothing is regraded', async () => {
-    const then = JSON.parse(await readFile(join(second, 'job-contents.json'), 'utf8')) as object;
-    const rubric = await readRubric(join(second, 'rubric/rubric.yaml'));
-    // The course's own tests decide no points.
-    const { 'course-tests': _, ...scored } = Object.fromEntries(jobContents(rubric));
-    expect(scored).toEqual(then);
-  });
+test('a rubric may use the former names of contract sections', async () => {
+  const { parts } = await readRubric(join(first, 'own-sections.yaml'));
+  expect(parts.flatMap(({ items }) => items)).toMatchObject([
+    { sections: ['outcomes'] },
+    { sections: ['promises', 'the-cluster-as-a-whole'] },
+    { name: 'all-else' },
+  ]);
 });
 
 test('a report that is written again keeps the recording of its run', async () => {
@@ -172,39 +148,4 @@ test('a YAML adapter with members and actions', async () => {
   expect(await adapterFor(join(withRounds, 'adapters/members.yaml'))).toMatchObject({
     members: { list: expect.any(Function), remove: expect.any(Function) },
   });
-});
-
-testOnLinux('grading').each([
-  ...['7d7b012', 'd14cd4e', '6d462f2c'].map((version) => [version, 'class', 'class-rubric.yaml']),
-  ...['7a3bd828', '77fd8581', '4b30e0a2'].map((version) => [
-    version,
-    `${version}/class`,
-    `${version}/rubric/rubric.yaml`,
-  ]),
-])('a class that version %s graded is not graded again', async (version, submissions, rubric) => {
-  const grades = join(stored, version, 'grades');
-  await cp(grades, copy, { recursive: true });
-  const environment = { ...process.env, [keyVariable]: '0123456789abcdef'.repeat(2) };
-  const replaced = jest.replaceProperty(process, 'env', environment);
-  const stopping = new AbortController();
-  try {
-    await grade({
-      submissions: await findSubmissions(join(stored, submissions), copy),
-      rubric: await readRubric(join(stored, rubric)),
-      out: copy,
-      workers: 1,
-      queue: undefined,
-      cluster: 'process',
-      signal: stopping.signal,
-      // The grader calibrates the machine only if it has a job to run. All jobs here are already finished,
-      // so stop if it starts to calibrate.
-      logLine: (line) => line.startsWith('Calibrating') && stopping.abort(),
-    });
-  } finally {
-    replaced.restore();
-  }
-  expect(stopping.signal.aborted).toBe(false);
-  expect(await readFile(join(copy, 'grades.csv'), 'utf8')).toBe(
-    await readFile(join(grades, 'grades.csv'), 'utf8'),
-  );
 });

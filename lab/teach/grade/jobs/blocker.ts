@@ -1,3 +1,4 @@
+import { essentialChecks } from '../rubric-tests/list-tests.ts';
 import { failureLines } from '../../../conformance/api/doctor.ts';
 import { finalOutcome, type SubmissionProgress } from '../work/job.ts';
 import { isMachineFault, type JobOutcome } from '../work/job-outcome.ts';
@@ -12,11 +13,6 @@ export interface Blocker {
   readonly why: string;
   readonly details: readonly string[];
 }
-
-/**
- * The checks of the stage `api` that must pass before any plan can run: the nodes start and elect a leader.
- */
-const essentialChecks: readonly string[] = ['starts', 'one-leader'];
 
 export function findBlocker(
   { manifest }: SubmissionRecord,

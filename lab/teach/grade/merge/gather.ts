@@ -43,7 +43,7 @@ export async function readGradedFolder(
   for (const sentence of describeLostLines(path, { torn, unreadable })) logLine(sentence);
   if (gradedClass === undefined)
     throw usage(
-      `${path} does not record which class was graded: grading was interrupted early, or an earlier version of the lab wrote it. Grade into ${folder} again; finished jobs are kept.`,
+      `${path} does not record which class was graded: grading was interrupted early. Grade into ${folder} again.`,
     );
   return { folder, gradedClass, jobs };
 }
@@ -75,6 +75,7 @@ export async function gather(
   const grades = submissions.map((record) =>
     reviewedGrade({ ...gradedClass, out }, record, journal.progressOf(record)),
   );
+  await journal.finish(gradedClass, grades);
   await outputsIn(out).writeAll(grades, { title: rubric.title, cluster, workers: [] });
   return grades;
 }

@@ -91,9 +91,9 @@ const passed = judged('pass');
 
 testGrading('merges folders into one class with pages and evidence, and is idempotent', async () => {
   await graded('b', all(bob));
-  await graded('a', [...contract(ada), failed]);
+  await graded('a', [...all(ada), failed]);
   const { ada: first, bob: second } = await merged('b', 'a');
-  expect([first?.earned, first?.finished, second?.earned, second?.finished]).toEqual([3, false, 12.5, true]);
+  expect([first?.earned, first?.finished, second?.earned, second?.finished]).toEqual([8.5, true, 12.5, true]);
   expect(await read('out/grades.csv')).toMatch(/ada[\s\S]*bob/);
   expect(await read('out/submissions/ada/index.html')).toContain(`raft-lab replay ${at('out', run)}`);
   expect(await read('out', run, 'report.html')).toBe('from a');
@@ -113,12 +113,12 @@ testGrading('a second merge adds the grades that were finished in the meantime',
   expect([first?.finished, second?.finished]).toEqual([true, true]);
 });
 
-/** Returns the parts of `smallRubric`, with `change` applied to every item. */
-const withItems = (change: { points: number } | { says: string }) =>
-  smallRubric.parts.map((part) => ({ ...part, items: part.items.map((item) => ({ ...item, ...change })) }));
+/** Returns the parts of `smallRubric`, with `change` applied to each. */
+const withParts = (change: { points: number } | { says: string }) =>
+  smallRubric.parts.map((part) => ({ ...part, ...change }));
 
 testGrading('merges folders whose rubrics differ only in title and descriptions', async () => {
-  const parts = withItems({ says: 'Reworded.' }).map((part) => ({ ...part, says: 'Reworded.' }));
+  const parts = withParts({ says: 'Reworded.' });
   await graded('a', all(ada));
   await graded('b', all(bob), { rubric: { ...smallRubric, title: 'Reworded', parts, digest: 'other' } });
   const complete = { finished: true, earned: 12.5 };
@@ -132,8 +132,8 @@ describe('a submission in several folders', () => {
   ] as [string, [string, string]][])(
     'fails if one run failed, when that run is merged %s a passing one',
     async (_, folders) => {
-      await graded('passing', [...contract(ada), passed]);
-      await graded('failing', [...contract(ada), failed]);
+      await graded('passing', [...all(ada), passed]);
+      await graded('failing', [...all(ada), failed]);
       const status = (await merged(...folders)).ada?.parts[1]?.items[0]?.status;
       expect(status?.state).toBe('lost');
       expect(await read('out', run, 'report.html')).toBe('from failing');
@@ -155,7 +155,7 @@ describe('a submission in several folders', () => {
     const changed = { ...ada, digest: 'changed' };
     await graded('old', all(ada));
     await graded('new', contract(changed));
-    expect((await merged('old', 'new')).ada).toMatchObject({ digest: 'changed', earned: 3 });
+    expect((await merged('old', 'new')).ada).toMatchObject({ digest: 'changed', finished: false });
     expect(printed).toEqual([expect.stringMatching(/^ada /)]);
     expect(printed[0]).toContain(at('new'));
   });
@@ -167,7 +167,7 @@ describe('merging rejects', () => {
 
   test('a different rubric', async () => {
     await graded('b', all(bob), {
-      rubric: { ...smallRubric, parts: withItems({ points: 9 }), digest: 'other' },
+      rubric: { ...smallRubric, parts: withParts({ points: 9 }), digest: 'other' },
     });
     await expect(merged('a', 'b')).rejects.toMatchObject(usageError(/\/a .*\/b .*different rubrics/));
   });

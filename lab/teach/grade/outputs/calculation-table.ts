@@ -2,14 +2,17 @@
 import { markup, type Markup } from '../../../support/escape.ts';
 import type { PublishedGrade, PublishedItem } from './published-grade.ts';
 import { formatScore } from './points.ts';
+import { titleOf } from './feedback.ts';
 import { labelOf } from './describe-grade.ts';
 
 export function calculationSection(grade: PublishedGrade): Markup[] {
   if (grade.parts.every(({ items }) => items.every(({ calculation }) => calculation === undefined)))
     return [];
-  const rows = grade.parts.map(
-    ({ name, items }) =>
-      markup`<tr><th scope="row"><a href="#${name}">${name}</a></th>${items.map(cells)}</tr>`,
+  const rows = grade.parts.flatMap(({ name, items }) =>
+    items.map(
+      (item) =>
+        markup`<tr><th scope="row"><a href="#${name}">${titleOf(name, item)}</a></th>${cells(item)}</tr>`,
+    ),
   );
   const headings = ['part', 'functional tests', 'worst failure', 'points × min(share, cap)'];
   const rule = grade.isByHarm

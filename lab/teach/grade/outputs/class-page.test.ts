@@ -37,5 +37,7 @@ test('an item that only one submission lost is not listed', () => {
 
 test('submissions that never reached an item are not counted as losing it', () => {
   const leaderless = { prepare: pass, contract: examined({ 'one-leader': 'fail' }) };
-  expect(losses(grade(leaderless), grade(leaderless), grade(both))).toEqual(['contract.starts 2/3']);
+  expect(losses(grade(leaderless), grade(leaderless), grade(deposed), grade(both))).toEqual([
+    'reads.deposed 2/2',
+  ]);
 });

@@ -180,7 +180,7 @@ function notGradedSection(grades: readonly PublishedGrade[]): Markup[] {
 }
 
 function linesOf(grade: PublishedGrade, { name: part, items }: PublishedPart): Markup[] {
-  return items.flatMap(({ name, points, openStatus: status }) =>
+  return items.flatMap(({ name, points, status }) =>
     status.state === 'not-graded'
       ? [
           markup`<li><a href="${partLink(grade, part)}">${grade.id}</a>, ${part}: ${name} (${points}): ${status.why.split('\n')[0] ?? ''}</li>`,

@@ -6,7 +6,6 @@ import { describeScore } from './points.ts';
 import { describeClock } from './describe-clock.ts';
 import type { GradedStatus } from '../score/grade.ts';
 import { isFinal, type PublishedGrade, type PublishedItem } from './published-grade.ts';
-import type { ReproducerInfo } from '../../../results/report/run-info.ts';
 import { describeOverride, describeReview } from './describe-review.ts';
 import {
   describeCost,
@@ -15,6 +14,7 @@ import {
   feedbackHeading,
   feedbackOf,
   lossesOf,
+  titleOf,
   type Loss,
 } from './feedback.ts';
 
@@ -45,7 +45,7 @@ export function describeGrade(grade: PublishedGrade): string[] {
     ...(score === 'provisional' ? [provisionalNotice] : []),
     ...describeReview(grade),
     ...grade.parts.flatMap(({ name, items }) =>
-      items.flatMap(calculationLines).map((line) => `${name}: ${line}`),
+      items.flatMap((item) => calculationLines(item).map((line) => `${titleOf(name, item)}: ${line}`)),
     ),
     ...lossesOf(grade).flatMap(lossLines),
     '',
@@ -87,7 +87,7 @@ export function describeSkips(grades: readonly PublishedGrade[]): string[] {
   const skipped = grades.flatMap(({ parts }) =>
     parts.flatMap((part) =>
       part.items
-        .map((item) => ({ name: item.name, status: item.openStatus }))
+        .map((item) => ({ name: item.name, status: item.status }))
         .filter(({ status }) => status.state === 'skipped')
         .map(({ name, status }) => ({ name: `${part.name}/${name}`, why: reasonOf(status) })),
     ),
@@ -106,10 +106,7 @@ export function evidenceOf(status: GradedStatus): readonly ItemEvidence[] {
   return status.state === 'earned' || status.state === 'lost' ? status.shown : [];
 }
 
-/**
- * Describes what was checked for a part, or for an item that passed. Returns an empty string for runs graded by an
- * earlier release, which did not record this.
- */
+/** Describes what was checked for a part, or for an item that passed. */
 export function describeChecked(status: GradedStatus, isWholePart = false): string {
   if (status.state !== 'earned' && !(isWholePart && status.state === 'lost')) return '';
   const counts = describeExamined(sumCounts(status.shown.map(({ examined }) => examined)));
@@ -128,25 +125,18 @@ export function formatItem(item: PublishedItem): string {
     ...calculationLines(item),
     reasonOf(status) || describeChecked(status),
   ];
-  for (const { findings, seed, run, reproducer, reproducerError, remarks } of evidenceOf(status)) {
+  for (const { findings, seed, run, remarks } of evidenceOf(status)) {
     if (findings.length > 0) {
       lines.push('', ...findings.flatMap((finding) => findingLines(finding, item)));
       if (seed !== undefined) lines.push(`  with seed ${seed}`);
       if (run !== undefined) lines.push(`  report: ${run}/report.html`);
     }
-    if (reproducer !== undefined) lines.push(...reproducerLines(reproducer));
-    if (reproducerError !== undefined) lines.push('', reproducerError);
     for (const { property, summary } of remarks)
       lines.push('', `Also found, but not graded in this part: ${property}. ${summary}`);
   }
   const feedback = feedbackOf(item).flatMap((finding) => findingLines(finding, item));
   if (feedback.length > 0) lines.push('', feedbackHeading, ...feedback);
   return lines.filter((line, at) => line !== '' || (at > 0 && lines[at - 1] !== '')).join('\n');
-}
-
-function reproducerLines({ steps, seen, again }: ReproducerInfo): string[] {
-  const numbered = steps.map((step, at) => `  ${at + 1}. ${step}`);
-  return ['', 'Minimal reproducer with a single node:', ...numbered, `  ${seen}`, `  replay: ${again}`];
 }
 
 function findingLines(finding: ItemFinding, item: PublishedItem): string[] {

@@ -83,9 +83,7 @@ function bugsOf(item: PublishedItem, grade: PublishedGrade): Fact[][] {
           : { expected: says, seen: status.why, replay, view: status.first?.view },
       ),
     ];
-  const charged = findings.filter(
-    ({ charge, isDecisive }) => isDecisive ?? (charge !== undefined && charge.points > 0),
-  );
+  const charged = findings.filter(({ isDecisive }) => isDecisive);
   const bugs = (charged.length > 0 ? charged : findings.slice(0, 1)).map((finding) => factsOf(finding, item));
   const leads = feedbackOf(item).slice(0, leadsMax).map(describeLead);
   const caveat = 'These test cases fail too, but may have another cause.';

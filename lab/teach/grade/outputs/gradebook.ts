@@ -17,6 +17,13 @@ function columnOf({ name }: PublishedPart): string {
   return Object.values(ownColumns).flat().includes(name) ? `part ${name}` : name;
 }
 
+/** Says what could not be tested. */
+export function noteOf(grade: PublishedGrade): string {
+  return (
+    grade.blocker?.why ?? [...describeSkips([grade]), ...grade.notes, ...describeFallbacks(grade)].join(' ')
+  );
+}
+
 export function renderGradebook(grades: readonly PublishedGrade[]): string {
   const parts = grades[0]?.parts.map(columnOf) ?? [];
   const credits = grades.flatMap((grade) =>
@@ -32,9 +39,7 @@ export function renderGradebook(grades: readonly PublishedGrade[]): string {
     'not graded': grade.ungraded,
     finished: grade.finished ? 'yes' : 'no',
     ...Object.fromEntries(grade.parts.map((part) => [columnOf(part), finalScore(part)])),
-    note:
-      grade.blocker?.why ??
-      [...describeSkips([grade]), ...grade.byClusterRuns, ...describeFallbacks(grade)].join(' '),
+    note: noteOf(grade),
     digest: grade.digest,
     'review status': grade.review?.state,
     'review reason': describeDoubts(grade).join(' '),
@@ -42,7 +47,6 @@ export function renderGradebook(grades: readonly PublishedGrade[]): string {
     'lab score': grade.labScore,
     'instructor comment': describeDecision(grade).join(' '),
   }));
-  // Regrading a class without reviews must leave its gradebook as earlier releases wrote it.
   const hasReview = grades.some((grade) => describeReview(grade).length > 0);
   return stringify(rows, {
     header: true,

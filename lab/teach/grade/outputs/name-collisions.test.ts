@@ -5,10 +5,18 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
 import { gradeSubmission } from '../grade-submission.ts';
-import type { Part, Rubric } from '../rubric/rubric.ts';
+import type { Rubric } from '../rubric/rubric.ts';
 import { gradeOf } from '../score/grade.ts';
 import { findSubmissions } from '../submission/find-submissions.ts';
-import { examined, pass, prepared, progress, smallRubric, submission } from '../testdata/small-class.ts';
+import {
+  examined,
+  pass,
+  planItem,
+  prepared,
+  progress,
+  rubricOfItems,
+  submission,
+} from '../testdata/small-class.ts';
 import { circumstancesOf, Journal } from '../work/journal.ts';
 import type { WorkerPool } from '../work/worker-pool.ts';
 import { outputsIn, renderAll } from './outputs.ts';
@@ -18,12 +26,12 @@ const temporaryFolder = () => mkdtempDisposable(join(tmpdir(), 'raft-lab-names-'
 
 /** Returns a rubric whose parts have one plan each. The first is worth 1 point, the second 2, and so on. */
 function rubricOf(names: readonly (readonly [part: string, item: string])[]): Rubric {
-  const planned = smallRubric.parts[1]?.items.slice(1) ?? [];
-  const parts = names.map(([name, item], at): Part => {
-    const items = planned.map((each) => ({ ...each, name: item, points: at + 1 }));
-    return { name, says: '', needs: [], judgedBy: ['linearizable'], items };
-  });
-  return { ...smallRubric, parts };
+  return rubricOfItems(
+    names.map(([name, item], at) => ({
+      ...{ name, says: '', needs: [], judgedBy: ['linearizable'] },
+      items: [planItem(item, at + 1, [1])],
+    })),
+  );
 }
 
 function fullMarks(id: string, parts: readonly string[] = ['reads']) {

@@ -6,7 +6,6 @@ import { publish, type PublishedGrade } from './published-grade.ts';
 
 const fresh = { 'reads/deposed/1': pass, 'reads/deposed/2': pass, 'reads/fresh/1': pass };
 
-/** The rubric has 12.5 points. In these tests each point takes one second to grade. */
 const grade = (
   outcomes: Parameters<typeof progress>[0],
   ms: number,
@@ -21,7 +20,7 @@ const examined = grade(prepared, 3_000);
 const waiting = grade({}, 0);
 const broken = grade({}, 0, submission({ problem: 'It has no raft-lab.json.' }));
 
-test('pending points are estimated at the rate of the graded ones', () => {
+test('an unfinished submission is expected to take as long as the finished ones', () => {
   expect(remainingMs([whole, nearlyWhole, examined, waiting], 1)).toBeCloseTo(3_000 + 9_500 + 12_500);
   expect(remainingMs([whole, whole], 1)).toBe(0);
 });
@@ -31,10 +30,10 @@ test('the work is divided among processes, but one submission is graded sequenti
   expect(remainingMs([whole, waiting, waiting], 8)).toBeCloseTo(12_500);
 });
 
-test('nothing is estimated before a submission is half done, or without workers', () => {
+test('nothing is estimated before a submission is finished, or without workers', () => {
   expect(remainingMs([waiting, waiting], 2)).toBeUndefined();
   expect(remainingMs([examined, examined, examined], 2)).toBeUndefined();
-  expect(remainingMs([nearlyWhole, waiting], 0)).toBeUndefined();
+  expect(remainingMs([whole, waiting], 0)).toBeUndefined();
 });
 
 test('submissions that could not be run do not lower the estimate', () => {

@@ -3,7 +3,6 @@
  * remaining time, and the workers.
  */
 import { markup, type Markup } from '../../../support/escape.ts';
-import { pointsOf } from '../rubric/rubric.ts';
 import type { WorkerStatus } from '../work/worker-pool.ts';
 import type { PublishedGrade } from './published-grade.ts';
 import { sum } from '../../../support/sum.ts';
@@ -40,37 +39,18 @@ function workerLine({ name, busy, processes, measured }: WorkerStatus, at: numbe
 }
 
 /**
- * No time estimate is shown until one submission is graded this far, as a fraction of its points. The first
- * rubric parts are quicker to grade than later ones, so an earlier estimate would be too low.
- */
-const progressMin = 0.5;
-
-/**
- * Estimates the remaining time from the average time per point so far. Returns undefined while there is too
- * little data.
+ * Estimates the remaining time from the average of the finished submissions. Returns undefined while there is none.
  * @param processes the total number of grading processes on all workers
  */
 export function remainingMs(grades: readonly PublishedGrade[], processes: number): number | undefined {
   // Submissions that could not be run (after a failed build, for example) would distort the average.
-  const work = grades.filter(({ blocker }) => blocker === undefined).map(pointsOfWork);
-  const isKnown = work.some(({ done, rest }) => done > 0 && done >= progressMin * (done + rest));
-  if (processes === 0 || !isKnown) return undefined;
-  const msPerPoint = sum(work.map(({ ms }) => ms)) / sum(work.map(({ done }) => done));
-  const rests = work.map(({ rest }) => rest * msPerPoint);
+  const tested = grades.filter(({ blocker }) => blocker === undefined);
+  const finished = tested.filter((grade) => grade.finished);
+  if (processes === 0 || finished.length === 0) return undefined;
+  const averageMs = sum(finished.map(({ ms }) => ms)) / finished.length;
+  const rests = tested.map((grade) => (grade.finished ? 0 : Math.max(0, averageMs - grade.ms)));
   // The jobs of one submission run sequentially, so grading takes at least as long as the slowest submission.
   return Math.max(...rests, sum(rests) / processes);
-}
-
-/**
- * Returns how many of a submission's points are already graded and how many are pending. Rubric items that
- * are not attempted or not supported are never run, so they are not counted.
- */
-function pointsOfWork(grade: PublishedGrade): { done: number; rest: number; ms: number } {
-  const items = grade.parts
-    .flatMap((part) => part.items)
-    .filter(({ status }) => status.state !== 'not-attempted' && status.state !== 'unsupported');
-  const rest = pointsOf(items.filter(({ status }) => status.state === 'pending'));
-  return { done: pointsOf(items) - rest, rest, ms: grade.ms };
 }
 
 /** Formats a rough duration, such as `about 40 minutes`. */

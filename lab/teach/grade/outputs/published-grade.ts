@@ -4,7 +4,7 @@
  */
 import type { ReviewedGrade, ReviewedItem } from '../review/reviewed-grade.ts';
 import { describeCalculation, type Calculation } from '../score/calculation.ts';
-import { rounded, type GradedStatus } from '../score/grade.ts';
+import { rounded } from '../score/grade.ts';
 import { sum } from '../../../support/sum.ts';
 
 /** Why there is no score. The first that applies to any item is the reason of its part, and of the grade. */
@@ -22,8 +22,6 @@ export interface PublishedItem
   extends Scored, Pick<ReviewedItem, 'name' | 'says' | 'status' | 'isWholePart' | 'replay'> {
   /** Whether a test has failed at a cost, final or not. */
   readonly hasLoss: boolean;
-  /** The status that explains the item's ungraded points. A failed item can have some too. */
-  readonly openStatus: GradedStatus;
   /** Only a score has a formula. */
   readonly calculation?: { readonly works: string; readonly cap: string; readonly formula?: string };
   /** Set if the instructor chose the points. `lab` is the lab's own result. */
@@ -93,7 +91,6 @@ function publishItem(item: ReviewedItem, isFinished: boolean, isDoubted: boolean
     ...{ name, says, points, status, replay, score },
     ...(isWholePart && { isWholePart }),
     hasLoss: status.state !== 'pending' && item.earned < item.maximum,
-    openStatus: status.state === 'lost' && item.maximum < points ? (status.remainder ?? status) : status,
     ...(calculation && { calculation: publishCalculation(calculation, labScore) }),
     ...(override && {
       override: { comment: override.comment, lab: { score: labScore, status: override.lab.status } },

@@ -66,14 +66,6 @@ test('earned points show what was examined', () => {
   for (const name of ['index.html', 'results.json']) expect(own(name)).toContain('operations: 1,400');
 });
 
-test('a lost item explains why it has no reproducer', () => {
-  const reproducerError = 'Shrinking crashed.';
-  const lost = { ...outcomes, 'reads/deposed/1': { ...fail, reproducerError } };
-  const all = renderAll([gradeOf(smallRubric, submission(), progress(lost))], info);
-  for (const name of ['index.html', 'results.json'])
-    expect(all.get(`submissions/ada/${name}`)).toContain(reproducerError);
-});
-
 test('there is no score if the lab failed on most items', () => {
   const alwaysInconclusive = [undecided('lab'), undecided('lab'), undecided('lab')];
   const jobs = ['reads/deposed/1', 'reads/deposed/2', 'reads/fresh/1', 'once/retries/1'];

@@ -27,7 +27,6 @@ import {
   provisionalNotice,
   reasonOf,
 } from './describe-grade.ts';
-import type { ReproducerInfo } from '../../../results/report/run-info.ts';
 import { describeOverride, describeReview } from './describe-review.ts';
 import {
   describeCost,
@@ -182,14 +181,7 @@ function feedbackBlock(item: PublishedItem): Markup[] {
 }
 
 function evidenceBlock(evidence: ItemEvidence, item: PublishedItem): Markup[] {
-  const blocks = [
-    ...findingBlocks(evidence.findings, item),
-    ...(evidence.reproducer === undefined ? [] : [reproducerBlock(evidence.reproducer)]),
-    ...(evidence.reproducerError === undefined
-      ? []
-      : [markup`<p class="remark">${lines(evidence.reproducerError)}</p>`]),
-    ...evidence.remarks.map(remarkBlock),
-  ];
+  const blocks = [...findingBlocks(evidence.findings, item), ...evidence.remarks.map(remarkBlock)];
   if (blocks.length === 0) return [];
   return [markup`<div class="shown">`, ...blocks, runLinks(evidence), markup`</div>`];
 }
@@ -197,15 +189,12 @@ function evidenceBlock(evidence: ItemEvidence, item: PublishedItem): Markup[] {
 /** One bug can fail dozens of test cases, so all but its first are folded. */
 function findingBlocks(findings: readonly ItemFinding[], item: PublishedItem): Markup[] {
   return [
-    ...Map.groupBy(
-      findings,
-      ({ charge, harm, violated, property }) => charge?.bug ?? harm ?? violated ?? property,
-    ).values(),
+    ...Map.groupBy(findings, ({ harm, violated, property }) => harm ?? violated ?? property).values(),
   ].map((ofBug) => {
     const [first = nothing, ...others] = ofBug.map((finding) => findingBlock(finding, item));
     if (others.length === 0) return first;
     const shared = ofBug[0]?.harm === undefined ? 'rule' : 'harm';
-    return markup`${first}<details><summary>${others.length} more with the same ${item.isWholePart === true ? shared : 'cause'}</summary>${others}</details>`;
+    return markup`${first}<details><summary>${others.length} more with the same ${shared}</summary>${others}</details>`;
   });
 }
 
@@ -213,10 +202,6 @@ function findingBlock(finding: ItemFinding, item: PublishedItem): Markup {
   const { property, why, details } = finding;
   const cause = why === undefined ? '' : markup`<p><b>Rule to check:</b> ${lines(why)}</p>`;
   return markup`<div class="finding"><p><b>${property}</b></p>${factList(factsOf(finding, item))}${cause}${detailsBlock(details)}</div>`;
-}
-
-function reproducerBlock({ steps, seen, again }: ReproducerInfo): Markup {
-  return markup`<div class="finding"><p><b>Minimal reproducer with a single node</b></p><ol>${steps.map((step) => markup`<li>${step}</li>`)}</ol><p>${seen}</p><p>To replay these steps: <code>${again}</code></p></div>`;
 }
 
 function remarkBlock({ property, summary }: JobFinding): Markup {

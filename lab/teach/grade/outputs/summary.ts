@@ -32,5 +32,5 @@ function scoreColumn(grade: PublishedGrade): string {
 /** The same command would skip an item again. */
 function canRetry({ finished, parts }: PublishedGrade): boolean {
   const items = parts.flatMap((part) => part.items);
-  return !finished || items.some(({ openStatus }) => openStatus.state === 'not-graded');
+  return !finished || items.some(({ status }) => status.state === 'not-graded');
 }

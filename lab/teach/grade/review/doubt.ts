@@ -10,7 +10,7 @@ export interface Doubt {
     | 'course-tests-unsure'
     | 'edited-plumbing'
     | 'doubtful-choice'
-    | 'older-python'
+    | 'of-another-version'
     | 'outdated-override';
   readonly reason: string;
   /** The items whose points are in doubt, as `part/item`. */

@@ -1,7 +1,7 @@
 /** Finds the reasons why an instructor should review a grade. */
-import type { Item, Rubric } from '../rubric/rubric.ts';
-import type { Grade, ItemGrade } from '../score/grade.ts';
-import { planJobs, testFor } from '../jobs/item-jobs.ts';
+import { scoreKey, type Item, type Part, type Rubric } from '../rubric/rubric.ts';
+import { itemsOf, type Grade, type ItemGrade } from '../score/grade.ts';
+import { planTests } from '../rubric-tests/list-tests.ts';
 import { isCourse, type SubmissionRecord } from '../submission/submission.ts';
 import { checksOf, finalOutcome, jobKey, type SubmissionProgress } from '../work/job.ts';
 import type { JobCheck } from '../work/job-outcome.ts';
@@ -13,9 +13,7 @@ import { simulationDoubts } from './simulation-doubts.ts';
 
 interface Scored extends ItemGrade {
   readonly key: string;
-  readonly part: string;
-  /** With caps, a part has one score for all its items. The parts of a key-value service have no items. */
-  readonly covers: readonly Item[];
+  readonly part: Part;
 }
 
 interface ScoredItem extends Scored {
@@ -33,19 +31,12 @@ export function doubtsOf(
   grade: Grade,
 ): Doubt[] {
   if (!isCourse(submission)) return editedPlumbing(progress, grade);
-  const scores = grade.parts.flatMap(({ name: part, items: own }, at) =>
-    own.flatMap((scored, i): Scored | [] => {
-      if (scored.status.state === 'not-attempted') return [];
-      const all = rubric.parts[at]?.items ?? [];
-      return {
-        ...scored,
-        key: `${part}/${scored.name}`,
-        part,
-        covers: rubric.caps ? all : all.slice(i, i + 1),
-      };
-    }),
-  );
-  const items = scores.flatMap((scored) => scored.covers.map((item) => ({ ...scored, item })));
+  const scores = itemsOf(grade).flatMap((scored, at): Scored | [] => {
+    const part = rubric.parts[at];
+    if (part === undefined || scored.status.state === 'not-attempted') return [];
+    return { ...scored, key: scoreKey(part), part };
+  });
+  const items = scores.flatMap((scored) => scored.part.items.map((item) => ({ ...scored, item })));
   return [
     ...bridgeFailures(items, progress),
     ...(grade.blocker === undefined && !grade.isByHarm ? skippedConformance(items, progress) : []),
@@ -61,12 +52,7 @@ function bridgeFailures(items: readonly ScoredItem[], progress: SubmissionProgre
   const failures = items
     .filter(({ maximum, points }) => maximum < points)
     .flatMap(({ key, part, item }) => {
-      const test = testFor(item, progress);
-      const jobs = [
-        'prepare',
-        'contract',
-        ...(test?.kind === 'plan' ? planJobs(part, test).map(jobKey) : []),
-      ];
+      const jobs = ['prepare', 'contract', ...planTests(part, item, progress).map(jobKey)];
       const [why] = jobs.flatMap((job) => {
         const outcome = finalOutcome(progress, job);
         return outcome?.verdict === 'examined' ? [] : (outcome?.bridgeFailure ?? []);
@@ -92,7 +78,7 @@ function skippedConformance(items: readonly ScoredItem[], progress: SubmissionPr
     return [{ kind, reason, items: keysOf(atStake) }];
   }
   const includes = ({ item }: ScoredItem, { check }: JobCheck): boolean =>
-    item.kind === 'rules' && item.questions.includes(check);
+    item.kind === 'rules' && item.cases.includes(check);
   const withCause = (cause: string): JobCheck[] =>
     checksOf(progress, 'rules').filter(
       (check) => check.cause === cause && atStake.some((scored) => includes(scored, check)),
@@ -136,7 +122,7 @@ function skeletonDoubts({ parts }: Rubric, items: readonly Scored[], progress: S
     return {
       kind,
       reason,
-      items: keysOf(tried.filter(({ part }) => affected.some(({ name }) => name === part))),
+      items: keysOf(tried.filter(({ part }) => affected.includes(part))),
     };
   };
   const blocked = items.filter(({ status }) => status.state === 'out-of-reach');

@@ -53,7 +53,7 @@ export function layerDoubts(
 
 export function maskedParts(rubric: Rubric, progress: SubmissionProgress, grade: Grade): Doubt[] {
   return rubric.parts.flatMap((part, at) => {
-    const { masked, tests, areTooMany } = earlierBugsIn(rubric, part, progress);
+    const { masked, tests, areTooMany } = earlierBugsIn(part, progress);
     if (!areTooMany || grade.parts[at]?.items[0]?.calculation?.source !== 'scenarios') return [];
     return {
       kind: 'masked-by-earlier-part',
@@ -63,7 +63,6 @@ export function maskedParts(rubric: Rubric, progress: SubmissionProgress, grade:
   });
 }
 
-/** A class that was graded before the reason was stored keeps its final grades. */
 const isUndecided = ({ counterexample }: JobCheck): boolean => counterexample?.whyUnknown !== undefined;
 
 /** Either the blame is a guess, or the Raft's bug has kept the service from a test that counts in its share. */

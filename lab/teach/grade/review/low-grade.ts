@@ -1,4 +1,5 @@
 /** Decides when a grade is so low that the course's own tests should give a second opinion. */
+import { implementedParts } from '../rubric-tests/graded-parts.ts';
 import { letterOf } from '../rubric/chosen-rubric.ts';
 import type { Rubric } from '../rubric/rubric.ts';
 import { gradeOf, type Grade, type PartGrade } from '../score/grade.ts';
@@ -28,7 +29,10 @@ export function courseTestsJob(
   const grade = gradeOf(rubric, submission, progress);
   if (rubric.skeleton !== undefined)
     return grade.blocker?.cause === 'node' && !progress.has('skeleton-tests')
-      ? { kind: 'skeleton-tests' }
+      ? {
+          kind: 'skeleton-tests',
+          tests: implementedParts(rubric, { submission, progress }).flatMap((part) => part.courseTests ?? []),
+        }
       : undefined;
   return isVeryLow(grade) ? { kind: 'course-tests', pattern: testPattern(grade) } : undefined;
 }

@@ -7,7 +7,7 @@ import { overridesTemplate } from '../outputs/describe-review.ts';
 import { readClass } from '../submission/find-submissions.ts';
 import { classFolder, raftGo } from '../submission/testdata/class-folder.ts';
 import { courseGrade, digest, rubric, student, unreadable } from '../testdata/course-class.ts';
-import { readOverrides } from './read-overrides.ts';
+import { readOverrides, scoresOfRubric } from './read-overrides.ts';
 
 const folder = classFolder();
 const text = `submissions:
@@ -25,8 +25,10 @@ async function written(content: string | Buffer): Promise<string> {
   return folder.path('../overrides.yaml');
 }
 
+const scoresOf = scoresOfRubric(rubric);
+
 async function read(content: string | Buffer, id = '007') {
-  const graded = { rubric, submissions: [{ ...student, id }], out: folder.path('../grades') };
+  const graded = { scoresOf, submissions: [{ ...student, id }], out: folder.path('../grades') };
   return (await readOverrides(await written(content), graded)).get(id);
 }
 
@@ -68,7 +70,7 @@ test("the class page's template is valid only with a comment", async () => {
 test('a share accepts the ids of other shares, but no file from any submission', async () => {
   await folder.write({ '007/raft.go': raftGo(), '007/overrides.yaml': text, '008/raft.go': raftGo() });
   const out = folder.path('../grades');
-  const graded = { ...(await readClass(folder.path(), { out, share: { number: 2, of: 2 } })), rubric, out };
+  const graded = { ...(await readClass(folder.path(), { out, share: { number: 2, of: 2 } })), scoresOf, out };
   expect([...(await readOverrides(await written(text), graded))]).toEqual([['008', undefined]]);
   await symlink(folder.path('007/overrides.yaml'), folder.path('../link.yaml'));
   for (const file of ['007/overrides.yaml', '../link.yaml'])

@@ -7,7 +7,7 @@ import { FileError, problemsShown } from '../../../support/file-error.ts';
 import { usage } from '../../../support/lab-error.ts';
 import { readText } from '../../../support/read-text.ts';
 import { intendedName, similarNames } from '../../../support/similar-names.ts';
-import { scoredItems, wholePart, type Rubric } from '../rubric/rubric.ts';
+import { scoreKey, wholePart, type Rubric } from '../rubric/rubric.ts';
 import { outputFolders } from '../submission/class-entries.ts';
 import type { FoundClass } from '../submission/find-submissions.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
@@ -39,17 +39,23 @@ const entrySchema = z.strictObject({
 type Entry = z.infer<typeof entrySchema>;
 const fileSchema = z.strictObject({ submissions: mappingOf(entrySchema) });
 
-interface OverriddenClass extends Partial<Pick<FoundClass, 'uploads'>> {
-  readonly rubric: Rubric;
-  readonly submissions: readonly SubmissionRecord[];
+export interface OverriddenClass extends Partial<Pick<FoundClass, 'uploads'>> {
+  /** Returns the highest points of each of a submission's scores, by `part/item`, if they are known. */
+  readonly scoresOf: (id: string) => ReadonlyMap<string, number> | undefined;
+  readonly submissions: readonly Pick<SubmissionRecord, 'id' | 'digest' | 'directory'>[];
   readonly out: string;
+}
+
+export function scoresOfRubric({ parts }: Rubric): OverriddenClass['scoresOf'] {
+  const scores = new Map(parts.map((part) => [scoreKey(part), part.points]));
+  return () => scores;
 }
 
 type FieldError = readonly [path: Path, message: string];
 
 /** @throws LabError `usage` that lists every invalid line, or if a student could have supplied the file */
 export async function readOverrides(file: string, graded: OverriddenClass): Promise<Overrides> {
-  const { rubric, submissions, uploads = [] } = graded;
+  const { scoresOf, submissions, uploads = [] } = graded;
   const text = await readText(file, 'the overrides file', documentMebibytesMax);
   await requireSafePlace('The overrides file', file, graded);
   // Ids such as 007 and digests such as 12e4 must not be read as numbers.
@@ -72,8 +78,8 @@ export async function readOverrides(file: string, graded: OverriddenClass): Prom
     if (decisions.has(id)) return document.problemAt(at, 'appears twice');
     decisions.set(id, { ...entry, digest: entry.digest ?? '', items: entry.items ?? {} });
     const digest = submissions.find((submission) => submission.id === id)?.digest;
-    return [...entryErrors(entry, digest), ...itemErrors(entry, rubric, suggestFew)].map(([path, message]) =>
-      document.problemAt([...at, ...path], message),
+    return [...entryErrors(entry, digest), ...itemErrors(entry, scoresOf(id), suggestFew)].map(
+      ([path, message]) => document.problemAt([...at, ...path], message),
     );
   });
   if (problems.length > 0) throw new FileError(file, problems, advice);
@@ -92,14 +98,10 @@ function* entryErrors({ digest = '', review, items = {} }: Entry, current?: stri
 
 function* itemErrors(
   { items = {} }: Entry,
-  { parts }: Rubric,
+  maxima: ReadonlyMap<string, number> | undefined,
   suggestName: typeof suggest,
 ): Generator<FieldError> {
-  const maxima = new Map<string, number>(
-    parts.flatMap((part) =>
-      scoredItems(part).map((item) => [`${part.name}/${item.name}`, item.points] as const),
-    ),
-  );
+  if (maxima === undefined) return;
   for (const [name, override] of Object.entries(items)) {
     const maximum = maxima.get(name);
     if (maximum === undefined)
@@ -121,7 +123,7 @@ function suggest(written: string, known: readonly string[]): string {
 export async function requireSafePlace(
   what: string,
   file: string,
-  { submissions, uploads = [], out }: Omit<OverriddenClass, 'rubric'>,
+  { submissions, uploads = [], out }: Omit<OverriddenClass, 'scoresOf'>,
 ): Promise<void> {
   const real = (path: string): Promise<string> => realpath(path).catch(() => resolve(path));
   const place = `${await real(file)}/`;

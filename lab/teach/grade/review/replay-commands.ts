@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { savedTestFile } from '../../../results/run-store/saved-test.ts';
 import { labCommand, replayCommand } from '../../../support/lab-command.ts';
 import { shellWord } from '../../../support/shell-word.ts';
-import type { Item } from '../rubric/rubric.ts';
 import type { ItemGrade } from '../score/grade.ts';
 import type { ItemEvidence, ItemFinding } from '../score/item-status.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
@@ -64,20 +63,16 @@ function ofFailedRun(command: string | undefined): string | undefined {
 
 export function withReplays(
   item: ItemGrade,
-  kind: Item['kind'] | undefined,
   commands: ReplayCommands,
 ): ItemGrade & { readonly replay?: string | undefined } {
   const { status } = item;
   const { replay: own, replayFlags: flags } = ('first' in status ? status.first : undefined) ?? {};
   const ofFirst = ofFailedRun(own) ?? (flags && commands.of(flags));
   if (status.state !== 'lost') return ofFirst === undefined ? item : { ...item, replay: ofFirst };
-  const commandFor = (
-    { seed, replay }: ItemEvidence,
-    { property: check, replayFlags }: ItemFinding,
-  ): string | undefined => {
+  const commandFor = ({ seed, replay }: ItemEvidence, { replayFlags }: ItemFinding): string | undefined => {
     if (replayFlags !== undefined) return commands.of(replayFlags);
     if (seed !== undefined) return ofFailedRun(replay);
-    return kind === 'rules' ? commands.of(`--only ${check}`) : commands.start();
+    return commands.start();
   };
   const shown = status.shown.map((evidence) => ({
     ...evidence,
@@ -90,7 +85,6 @@ export function withReplays(
   return {
     ...item,
     status: { ...status, shown },
-    replay:
-      ofFirst ?? (kind === 'rules' ? commands.of('--stage conformance,crash-points') : commands.start()),
+    replay: ofFirst ?? commands.start(),
   };
 }

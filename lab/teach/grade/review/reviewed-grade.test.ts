@@ -6,7 +6,7 @@ import { publish } from '../outputs/published-grade.ts';
 import { summaryLines } from '../outputs/summary.ts';
 import { cases, courseGrade, readable, rubric, student, unreadable } from '../testdata/course-class.ts';
 import { fail, pass, progress, smallClass, submission } from '../testdata/small-class.ts';
-import { contractOutcome } from '../work/contract-job.ts';
+import { contractOutcome } from '../work/contract-outcome.ts';
 import { failedOutcome, noEvidence, type JobOutcome } from '../work/job-outcome.ts';
 import { courseTestsJob } from './low-grade.ts';
 import type { ReviewedGrade } from './reviewed-grade.ts';

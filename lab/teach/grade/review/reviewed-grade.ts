@@ -3,12 +3,11 @@ import { gradeOf, rounded, type Grade, type ItemGrade, type PartGrade } from '..
 import type { SubmissionRecord } from '../submission/submission.ts';
 import type { SubmissionProgress } from '../work/job.ts';
 import type { GradedClass } from '../work/journal-lines.ts';
-import type { Decision } from './decision.ts';
+import type { Decision, DecisionRecord } from './decision.ts';
 import type { Doubt } from './doubt.ts';
 import { doubtfulChoice } from './doubtful-choice.ts';
 import { doubtsOf } from './doubts.ts';
 import { courseTestsJob } from './low-grade.ts';
-import { olderPython } from './older-python.ts';
 import { listCommand, replayCommands, withReplays } from './replay-commands.ts';
 
 export interface ReviewedItem extends ItemGrade {
@@ -50,22 +49,36 @@ export function reviewedGrade(
 ): ReviewedGrade {
   const grade = gradeOf(rubric, submission, progress);
   const commands = replayCommands(submission, { cluster, out }, rubric.service);
-  const recorded = decisions.find((record) => record.submission === submission.id)?.decision;
+  const doubts = [...doubtsOf(rubric, submission, progress, grade), ...doubtfulChoice(submission, grade)];
+  const parts = grade.parts.map((part) => ({
+    ...part,
+    items: part.items.map((item) => withReplays(item, commands)),
+  }));
+  return {
+    ...withDecision({ ...grade, parts }, doubts, decisions),
+    // The second opinion on a very low grade can still put it in doubt.
+    finished: grade.finished && courseTestsJob(rubric, submission, progress) === undefined,
+    replay: grade.earned < grade.maximum ? commands.start() : undefined,
+    tryAgain: listCommand(submission),
+    reproducers: commands.reproducers,
+  };
+}
+
+export function withDecision(
+  grade: Grade,
+  labDoubts: readonly Doubt[],
+  decisions: readonly DecisionRecord[],
+): ReviewedGrade {
+  const recorded = decisions.find((record) => record.submission === grade.id)?.decision;
   const outdated = recorded === undefined ? [] : outdatedOverrides(recorded, grade);
   const decision = recorded?.digest === grade.digest && outdated.length === 0 ? recorded : undefined;
-  const doubts = [
-    ...doubtsOf(rubric, submission, progress, grade),
-    ...doubtfulChoice(submission, grade),
-    ...olderPython(progress, grade),
-    ...outdated,
-  ];
+  const doubts = [...labDoubts, ...outdated];
   const comment = decision?.review;
   const unsettled = comment === undefined ? doubts.flatMap(({ items }) => items) : [];
   const open = unsettled.filter((key) => decision?.items[key] === undefined);
 
-  const parts = grade.parts.map((part, at): ReviewedPart => {
-    const items = part.items.map((scored, i) => {
-      const item = withReplays(scored, rubric.caps ? undefined : rubric.parts[at]?.items[i]?.kind, commands);
+  const parts = grade.parts.map((part): ReviewedPart => {
+    const items = part.items.map((item) => {
       const key = `${part.name}/${item.name}`;
       return open.includes(key) ? { ...item, isProvisional: true } : overridden(item, decision?.items[key]);
     });
@@ -76,14 +89,9 @@ export function reviewedGrade(
   return {
     ...grade,
     parts,
-    // The second opinion on a very low grade can still put it in doubt.
-    finished: grade.finished && courseTestsJob(rubric, submission, progress) === undefined,
     earned: sumOf(parts, 'earned'),
     maximum: sumOf(parts, 'maximum'),
     review: doubts.length > 0 || comment !== undefined ? review : undefined,
-    replay: grade.earned < grade.maximum ? commands.start() : undefined,
-    tryAgain: listCommand(submission),
-    reproducers: commands.reproducers,
     labEarned: hasOverride ? grade.earned : undefined,
   };
 }

@@ -13,18 +13,18 @@ export function simulationDoubts(rubric: Rubric, progress: SubmissionProgress, g
   const parts = rubric.parts.filter((_, at) =>
     grade.parts[at]?.items.some(({ status }) => !untried.includes(status.state)),
   );
-  return [...Map.groupBy(parts, (part) => reasonOf(rubric, part, progress))].flatMap(([reason, affected]) =>
+  return [...Map.groupBy(parts, (part) => reasonOf(part, progress))].flatMap(([reason, affected]) =>
     reason === undefined
       ? []
       : { kind: 'not-simulated', reason, items: affected.map(({ name }) => `${name}/${wholePart}`) },
   );
 }
 
-function reasonOf(rubric: Rubric, part: Part, progress: SubmissionProgress): string | undefined {
+function reasonOf(part: Part, progress: SubmissionProgress): string | undefined {
   const whyRealTime = finalOutcome(progress, 'prepare')?.whyRealTime;
   if (whyRealTime !== undefined)
     return `No scenario ran, because ${whyRealTime}. The provisional score comes from tests in real time.`;
-  const scenarios = counterexampleResults(rubric, part, progress).filter(isHandwritten);
+  const scenarios = counterexampleResults(part, progress).filter(isHandwritten);
   const { skipped = [], passed = [] } = Object.groupBy(scenarios, ({ outcome }) => outcome);
   if (scenarios.length === 0) return undefined;
   if (2 * skipped.length >= scenarios.length)

@@ -30,7 +30,7 @@ const faultsOf = (parts: readonly Part[]): string[] => {
 };
 const casesOf = (parts: readonly Part[]): readonly TestCase[] => {
   const names = parts.flatMap(({ items }) =>
-    items.flatMap((item) => (item.kind === 'rules' ? item.questions : [])),
+    items.flatMap((item) => (item.kind === 'rules' ? item.cases : [])),
   );
   return allCases.filter(({ name }) => names.includes(name));
 };
@@ -38,9 +38,7 @@ const casesOf = (parts: readonly Part[]): readonly TestCase[] => {
 const graded = allCases.filter(({ isAdvice }) => isAdvice !== true);
 const placesIn = (parts: readonly Part[]): (readonly [testCase: string, part: string])[] =>
   parts.flatMap(({ name, items }) =>
-    items.flatMap((item) =>
-      item.kind === 'rules' ? item.questions.map((each) => [each, name] as const) : [],
-    ),
+    items.flatMap((item) => (item.kind === 'rules' ? item.cases.map((each) => [each, name] as const) : [])),
   );
 
 test('the default rubric has every test case once, in its own part', async () => {

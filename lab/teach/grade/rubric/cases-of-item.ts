@@ -2,25 +2,19 @@
 import { allCases, selectCases } from '../../../conformance/cases/all-cases.ts';
 import type { HandwrittenCase, TestCase } from '../../../conformance/harness/test-case.ts';
 import type { RubricFile } from './rubric-file.ts';
-import type { RulesItem } from './rubric.ts';
 
 type FilePart = RubricFile['parts'][number];
 type FileItem = FilePart['items'][number];
 
-export function casesOfItem(
-  parts: readonly FilePart[],
-  part: FilePart,
-  item: FileItem,
-): Pick<RulesItem, 'questions' | 'selectors' | 'scope'> {
+export function casesOfItem(parts: readonly FilePart[], part: FilePart, item: FileItem): string[] {
   const selectors = selectorsOf(item);
-  if (part.covers === undefined) return { questions: namesOf(selectors.flatMap(selectCases)), selectors };
+  if (part.covers === undefined) return namesOf(selectors.flatMap(selectCases));
   const others = item.rules === 'rest' ? part.items.flatMap(selectorsOf) : undefined;
   const selected = (others ?? selectors).flatMap(selectCases);
   const cases = allCases
     .filter((testCase) => parts.find((each) => isCovered(testCase, each)) === part)
     .filter((testCase) => selected.includes(testCase) === (others === undefined));
-  const covered = parts.slice(0, parts.indexOf(part) + 1).map(({ covers, without }) => [covers, without]);
-  return { questions: namesOf(cases), selectors, scope: JSON.stringify({ covered, others }) };
+  return namesOf(cases);
 }
 
 function selectorsOf({ rules }: FileItem): readonly string[] {

@@ -9,17 +9,15 @@ import { plannedFaults } from '../../../formats/plan/scenario/plan-scenarios.ts'
 import { readCourseFolder } from '../../raftgo/course-folder.ts';
 import { combine } from '../../raftgo/go-test/skeleton.ts';
 import { coursePlanLimits } from '../../sim/simulator/go-simulator.ts';
-import { clusterPlan } from '../../../legacy/graded-plans/cluster-plan.ts';
 import { casesNamed } from '../../stages/selection.ts';
 import { readSteps } from '../../tutorial/steps.ts';
-import { taskOf } from '../jobs/job-task.ts';
-import { requiredJobs } from '../testdata/due-jobs.ts';
+import { listTests } from '../rubric-tests/list-tests.ts';
+import { searchPlan as gradedPlan } from '../rubric-tests/search-plans.ts';
 import { isAttempted, type SubmissionRecord } from '../submission/submission.ts';
 import { progressWith } from '../testdata/built-in-grade.ts';
 import { submission } from '../testdata/small-class.ts';
 import { chosenRubric, type RubricChoice } from './chosen-rubric.ts';
-import { pinRubric } from './pin-rubric.ts';
-import { caseNamesOf, rubricPoints, withDigest, type PartSearch } from './rubric.ts';
+import { caseNamesOf, rubricPoints, type PartSearch } from './rubric.ts';
 import { stepsRubric } from './steps-rubric.ts';
 
 async function searchOf(part: string): Promise<PartSearch> {
@@ -34,9 +32,7 @@ test.each<[RubricChoice, string | undefined, string[]]>([
 ])('%j runs nothing that needs a write', async (choice, course, checks) => {
   const { rubric } = await chosenRubric(choice);
   const [student, progress] = [submission({ course }), progressWith(rubric, {})];
-  const task = taskOf({ rubric, cluster: 'process', out: '' }, student, progress, { kind: 'contract' }, '');
-  expect(new Set('checks' in task ? task.checks : [])).toEqual(new Set(checks));
-  expect(requiredJobs(rubric, { submission: student, progress })).toEqual([{ kind: 'rules' }]);
+  expect(listTests(rubric, { submission: student, progress })).toMatchObject([{ checks }, { kind: 'rules' }]);
   expect(casesNamed(caseNamesOf(rubric)).filter(({ withoutWrites }) => withoutWrites !== true)).toEqual([]);
 });
 
@@ -64,7 +60,7 @@ test('the last part searches with the plans of verify', async () => {
 
 test('the search of 3b neither restarts nor compacts', async () => {
   const search = await searchOf('3b');
-  for (const plan of [clusterPlan(search, 1), searchPlan(coursePlanLimits, 1, search)]) {
+  for (const plan of [gradedPlan('cluster', search, 1), searchPlan(coursePlanLimits, 1, search)]) {
     expect(plannedFaults(plan).length).toBeGreaterThan(20);
     expect(
       plannedFaults(plan).filter(
@@ -143,7 +139,7 @@ test.each(['1.15', '1.23'])(
   },
 );
 
-test('each whole lab has the search of verify, unless its class was graded without one', async () => {
+test('each whole lab has the search of verify', async () => {
   const rubric = await stepsRubric('1,2.1,3');
   const searches = (await readSteps())
     .filter(({ lab }) => lab === 1 || lab === 3)
@@ -151,7 +147,4 @@ test('each whole lab has the search of verify, unless its class was graded witho
   expect(rubric.parts.flatMap(({ search }) => search ?? [])).toEqual(
     searches.map(({ seeds, shape }) => ({ seeds, clusterRuns: 0, ...shape })),
   );
-  const former = withDigest({ ...rubric, parts: rubric.parts.map(({ search: _, ...part }) => part) });
-  expect(pinRubric(rubric, [former])).toEqual(former);
-  expect(pinRubric(rubric, [await stepsRubric('1.1')])).toEqual(rubric);
 });

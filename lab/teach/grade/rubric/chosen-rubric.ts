@@ -2,7 +2,7 @@
 import { readSkeleton, type Skeleton } from '../../raftgo/go-test/skeleton.ts';
 import { usage } from '../../../support/lab-error.ts';
 import { courseRubric, defaultRubric, readRubric, serviceRubrics } from './read-rubric.ts';
-import { partsNamed, withDigest, type Part, type Rubric } from './rubric.ts';
+import { withParts, type Part, type Rubric } from './rubric.ts';
 import { stepsRubric } from './steps-rubric.ts';
 import { serviceFolders, topicsOfParts } from '../../raftgo/service-folder.ts';
 import type { ServiceApi } from '../../../formats/recording/source-map.ts';
@@ -20,6 +20,7 @@ export function letterOf(part: string): string | undefined {
 /** The submissions have no influence on the choice, or a student could pick the rubric of an autograder. */
 export async function chosenRubric(
   choice: RubricChoice,
+  logLine?: (line: string) => void,
 ): Promise<{ readonly rubric: Rubric; readonly skeleton?: Skeleton | undefined }> {
   if (choice.step !== undefined) return { rubric: await stepsRubric(choice.step, choice.waive) };
   if (choice.waive !== undefined)
@@ -28,7 +29,7 @@ export async function chosenRubric(
     );
   const isForCourse = (choice.skeleton ?? letterOf(choice.part?.split(',')[0] ?? '')) !== undefined;
   const file = choice.rubric ?? serviceRubricFor(choice.part) ?? (isForCourse ? courseRubric : defaultRubric);
-  const read = await readRubric(serviceRubrics.get(file) ?? file);
+  const read = await readRubric(serviceRubrics.get(file) ?? file, logLine);
   if (read.service !== undefined && choice.clock === 'real')
     throw usage(
       "The scenarios of the key-value lab need virtual time. Omit --clock. With --skeleton, the course's tests run in real time.",
@@ -36,14 +37,7 @@ export async function chosenRubric(
   const skeleton =
     choice.skeleton === undefined ? undefined : await readSkeleton(choice.skeleton, read.service);
   const rubric = skeleton === undefined ? read : withCourseTests(read, skeleton);
-  const names = partsNamed(choice.part, rubric);
-  return {
-    rubric: withDigest({
-      ...rubric,
-      parts: rubric.parts.filter(({ name }) => names?.includes(name) ?? true),
-    }),
-    skeleton,
-  };
+  return { rubric: withParts(rubric, choice.part), skeleton };
 }
 
 /** Only the lab with versions has a part 4c. */
@@ -60,7 +54,7 @@ function servicePartOf({ parts }: Rubric, api: ServiceApi, letter: string): Part
 
 /** A part for which the skeleton has no tests is left out, because that year's course did not have it. */
 function withCourseTests(rubric: Rubric, { tests, digest, service }: Skeleton): Rubric {
-  if (rubric.caps === undefined)
+  if (rubric.parts.some(({ line }) => line !== undefined))
     throw usage(
       '--skeleton needs a rubric with caps (docs/reference/grading.md). Omit --rubric to use the built-in one.',
     );

@@ -10,7 +10,7 @@ import { retryIf, retryTest } from '../../../support/testing/retry-test.ts';
 import { variants } from '../../../support/variants.ts';
 import { edited, writePythonSolution } from '../../tutorial/testing/solution.ts';
 import { gradeWith, lossesOf } from '../testdata/built-in-grade.ts';
-import { runRulesJob } from '../work/rules-job.ts';
+import { gradedCases } from '../testdata/graded-cases.ts';
 import { rubric, testGrades } from './testdata/detection-tests.ts';
 import { testbedOf } from '../../../stages/testbed/testbed-of.ts';
 import { mutantImplementations } from '../../../sim/reference/mutant-implementations.ts';
@@ -54,10 +54,10 @@ const unsafeRecoveries = [
     const persistence = allCases.filter(({ part }) => part === 'persistence').map(({ name }) => name);
     await retryTest(3, async () => {
       const context = { out: join(directory, 'store'), signal: new AbortController().signal };
-      const { outcome } = await runRulesJob(await testbedOf(node), context, {
-        questions: persistence.filter((name) => name === foundBy),
+      const cases = await gradedCases(await testbedOf(node), context, {
+        cases: persistence.filter((name) => name === foundBy),
       });
-      const grade = gradeWith(rubric, { cases: outcome.checks });
+      const grade = gradeWith(rubric, { cases });
       retryIf(grade.earned === grade.maximum, 'the bug was missed');
       expect(Object.keys(lossesOf(grade))).toContain('persistence/score');
     });

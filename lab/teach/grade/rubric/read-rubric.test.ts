@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { contractSections } from '../../../conformance/api/doctor.ts';
 import { FileError } from '../../../support/file-error.ts';
 import { courseRubric, readRubric } from './read-rubric.ts';
-import { rubricPoints } from './rubric.ts';
+import { rubricPoints, scoreKey } from './rubric.ts';
 
 let directory: string;
 beforeAll(async () => {
@@ -63,26 +63,41 @@ describe('a rubric', () => {
     const { title, parts } = await read(whole);
     expect(title).toBe('Small');
     expect(parts[0]?.items[0]).toMatchObject({ kind: 'contract', sections: ['status'] });
-    expect(parts[0]?.items[1]).toMatchObject({
+    expect(parts[1]?.items[0]).toMatchObject({
       sections: contractSections.filter((section) => section !== 'status'),
     });
-    expect(parts[1]).toMatchObject({ judgedBy: ['linearizable', 'alive'] });
-    expect(parts[1]?.items[0]).toMatchObject({
+    expect(parts[2]).toMatchObject({ judgedBy: ['linearizable', 'alive'] });
+    expect(parts[2]?.items[0]).toMatchObject({
       kind: 'plan',
-      points: 3.5,
       needs: ['idempotency', 'snapshot'],
       seeds: [4, 5],
       plan: { durationMs: 2_000, nodes: ['n1', 'n2', 'n3'], schedule: [] },
     });
   });
 
+  test.each([
+    ['', { data: 0, progress: 0, harmless: 0 }],
+    ['deductions: { data: 3, progress: 2, harmless: 1 }\n', { data: 80, progress: 90, harmless: 100 }],
+  ])('without caps has a score for each item, and says that scores differ (%j)', async (deductions, caps) => {
+    const [file, printed] = [join(directory, 'rubric.yaml'), [] as string[]];
+    await writeFile(file, deductions + whole);
+    const rubric = await readRubric(file, (line) => printed.push(line));
+    expect(rubric.caps).toEqual(caps);
+    expect(Object.fromEntries(rubric.parts.map((part) => [scoreKey(part), part.points]))).toEqual({
+      'contract/status': 1,
+      'contract/all-else': 2,
+      'reads/quiet': 3.5,
+    });
+    expect(printed).toEqual([expect.stringMatching(/rubric\.yaml: .*cores differ/)]);
+  });
+
   test('expands rules to test cases, with a fallback plan for nodes without rpc', async () => {
     const { parts } = await read(
       whole.replace('plan: quiet.yaml', "rules: ['5.4.1']\n        plan: quiet.yaml"),
     );
-    expect(parts[1]?.items[0]).toMatchObject({
+    expect(parts[2]?.items[0]).toMatchObject({
       kind: 'rules',
-      questions: expect.arrayContaining(['newer-last-term-wins']),
+      cases: expect.arrayContaining(['newer-last-term-wins']),
       otherwise: { kind: 'plan', seeds: [4, 5] },
     });
   });
@@ -174,11 +189,6 @@ describe('a rubric', () => {
       'a missing deduction',
       `deductions: { data: 2, progress: 1 }\n${whole}`,
       expect.stringMatching(/^1: deductions\.harmless: /),
-    ],
-    [
-      'deductions that reward a worse bug',
-      `deductions: { data: 1, progress: 2, harmless: 0 }\n${whole}`,
-      expect.stringMatching(/^1: deductions: /),
     ],
     [
       'a plan without seeds',

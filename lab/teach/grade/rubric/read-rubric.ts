@@ -1,5 +1,7 @@
+import { withPartPerItem } from '../../../formats/migrate/rubric-without-caps.ts';
 import { dirname, join, resolve } from 'node:path';
 import type { Rule } from '../../../check/rules/rules.ts';
+import type { NodeSpec } from '../../../cluster/node-spec.ts';
 import { contractSections } from '../../../conformance/api/doctor.ts';
 import { documentMebibytesMax, LocatedDocument } from '../../../formats/plan/located-document.ts';
 import { plannedFaults } from '../../../formats/plan/scenario/plan-scenarios.ts';
@@ -25,19 +27,26 @@ export const serviceRubrics = new Map(
   Object.values(serviceFolders).map((name) => [name, join(import.meta.dirname, `course/${name}.yaml`)]),
 );
 
-/** Returns the file with an earlier version of a built-in rubric. */
-export function predecessorOf(builtIn: string, scoring: 'all-or-nothing' | 'deductions'): string {
-  return join(dirname(builtIn), `${scoring}.yaml`);
+/** Reads the rubric in `file`. `default` is the built-in one for this kind of node. */
+export function rubricFor({ program }: NodeSpec, file = 'default'): Promise<Rubric> {
+  const builtIn = program.kind === 'course' ? courseRubric : defaultRubric;
+  return readRubric(file === 'default' ? builtIn : file);
 }
 
 const advice = 'The fields of a rubric are described in docs/reference/grading.md.';
 
-/** @throws LabError `usage` that lists every invalid line of the rubric or of one of its plans */
-export async function readRubric(file: string): Promise<Rubric> {
+/** The number of episodes of a part that has scenarios, but does not say how many. */
+const defaultEpisodes = 8;
+
+/**
+ * @param logLine is told if the rubric is scored otherwise than it was written for
+ * @throws LabError `usage` that lists every invalid line of the rubric or of one of its plans
+ */
+export async function readRubric(file: string, logLine?: (line: string) => void): Promise<Rubric> {
   const text = await readText(file, 'the rubric', documentMebibytesMax);
   const parsed = new LocatedDocument(text, 'rubric').parse(rubricFileSchema);
   if ('problems' in parsed) throw new FileError(file, parsed.problems, advice);
-  const { parts, title, buildSeconds, deductions, caps, service } = parsed.data;
+  const { parts, title, buildSeconds, caps, service } = parsed.data;
   const namedSections = parts.flatMap(({ items }) =>
     items.flatMap(({ contract }) => (Array.isArray(contract) ? contract : [])),
   );
@@ -45,11 +54,11 @@ export async function readRubric(file: string): Promise<Rubric> {
   const read: Part[] = [];
   for (const part of parts) {
     const items: Item[] = [];
-    for (const item of part.items) items.push(await readItem(item, part, parsed.data, rest, dirname(file)));
-    const { name, description = '', says = description, needs, judgedBy, points, search } = part;
+    for (const item of part.items) items.push(await readItem(item, part, parts, rest, dirname(file)));
+    const { name, description = '', says = description, needs, judgedBy, points = 0, search } = part;
     const scenarios = topics.flatMap((topic) =>
       part.scenarios?.includes(topic) === true
-        ? scenarioNames(topic, part.episodes, part.limits === true, part.neighbours)
+        ? scenarioNames(topic, part.episodes ?? defaultEpisodes, part.limits === true, part.neighbours)
         : [],
     );
     read.push({
@@ -58,45 +67,37 @@ export async function readRubric(file: string): Promise<Rubric> {
       needs,
       judgedBy,
       items,
-      ...(points !== undefined && { points }),
+      points,
       ...(search && { search }),
       ...(scenarios.length > 0 && { scenarios }),
     });
   }
-  if (caps !== undefined) {
-    const covering = (rule: Rule): number => parts.findIndex(({ covers }) => covers?.includes(rule.part));
-    return withDigest({
-      title,
-      buildSeconds,
-      caps,
-      ...(service && { service }),
-      parts: withRules(read, covering),
-    });
+  if (caps === undefined) {
+    const { notice, ...migrated } = withPartPerItem(parsed.data, read);
+    logLine?.(`${file}: ${notice}`);
+    return withDigest({ title, buildSeconds, ...migrated });
   }
-  return withDigest({ title, buildSeconds, ...(deductions && { deductions }), parts: read });
+  const covering = (rule: Rule): number => parts.findIndex(({ covers }) => covers?.includes(rule.part));
+  return withDigest({
+    title,
+    buildSeconds,
+    caps,
+    ...(service && { service }),
+    parts: withRules(read, covering),
+  });
 }
 
 async function readItem(
   item: RubricFile['parts'][number]['items'][number],
   part: RubricFile['parts'][number],
-  { parts, deductions, caps }: RubricFile,
+  parts: RubricFile['parts'],
   rest: readonly string[],
   directory: string,
 ): Promise<Item> {
-  const {
-    name,
-    points = 0,
-    description = '',
-    says = description,
-    needs,
-    plan,
-    seeds = [],
-    contract,
-    rules,
-  } = item;
+  const { name, description = '', says = description, needs, plan, seeds = [], contract, rules } = item;
   if (contract !== undefined)
-    return { kind: 'contract', name, points, says, sections: Array.isArray(contract) ? contract : rest };
-  const about = { name, points, says, needs: [...new Set([...part.needs, ...needs])] };
+    return { kind: 'contract', name, says, sections: Array.isArray(contract) ? contract : rest };
+  const about = { name, says, needs: [...new Set([...part.needs, ...needs])] };
   const planItem: PlanItem | undefined =
     plan === undefined
       ? undefined
@@ -109,8 +110,7 @@ async function readItem(
   return {
     kind: 'rules',
     ...about,
-    ...casesOfItem(parts, part, item),
-    ...((deductions ?? caps) && { isWeighted: true }),
+    cases: casesOfItem(parts, part, item),
     ...(planItem === undefined ? {} : { otherwise: planItem }),
   };
 }

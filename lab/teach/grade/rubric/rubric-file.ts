@@ -1,4 +1,5 @@
 /** The schema of a rubric's YAML file (docs/reference/grading.md). */
+import { errorsOfForm, fieldsWithoutCaps } from '../../../formats/migrate/rubric-without-caps.ts';
 import * as z from 'zod';
 import { contractSections, features } from '../../../conformance/api/doctor.ts';
 import { topics, isServiceTopic, serviceTopics } from '../../../scenario/topics.ts';
@@ -40,13 +41,6 @@ const rules = z
     }
   });
 
-/** The points that one bug costs, by its severity. */
-export const deductionsSchema = z
-  .record(z.enum(severities), z.number().min(0).max(1_000))
-  .refine(({ data, progress, harmless }) => data >= progress && progress >= harmless, {
-    error: 'a worse bug must not cost less: data ≥ progress ≥ harmless',
-  });
-
 /** The highest percentage of its points that a part with a failure can earn, by the failure's severity. */
 export const capsSchema = z
   .record(z.enum(severities), z.int().min(0).max(100))
@@ -62,8 +56,6 @@ export const searchSchema = z.strictObject({
   /** What belongs to later parts. */
   without: z.array(z.enum(['restarts', 'idempotency', 'snapshot', 'membership', 'transfer'])).default([]),
 });
-
-const points = z.number().positive().max(1_000).optional();
 
 const descriptionFields = {
   /** The expected behaviour, shown to the student. */
@@ -92,7 +84,7 @@ function requireOneDescription(
 const fileItemSchema = z
   .strictObject({
     name,
-    points,
+    ...fieldsWithoutCaps.item,
     ...descriptionFields,
     /** Features that a node must list in its status to be graded on this item, in addition to the part's. */
     needs,
@@ -146,7 +138,7 @@ function requireDifferentNames(
 const filePartSchema = z
   .strictObject({
     name,
-    points,
+    points: z.number().positive().max(1_000).optional(),
     search: searchSchema.optional(),
     /** The topics whose scenarios look for counterexamples. */
     scenarios: z.array(z.enum(topics)).min(1).optional(),
@@ -216,30 +208,15 @@ export const rubricFileSchema = z
     /** Set in a rubric for the key-value lab: the API of its year. */
     service: z.enum(serviceApis).optional(),
     caps: capsSchema.optional(),
-    /** Without caps and deductions, a failed item loses all its points. */
-    deductions: deductionsSchema.optional(),
+    ...fieldsWithoutCaps.rubric,
     parts: z.array(filePartSchema).min(1).superRefine(requireDifferentNames),
   })
-  .superRefine(({ service, caps, deductions, parts }, context) => {
-    const reject = (message: string, ...path: (string | number)[]): void =>
+  .superRefine((rubric, context) => {
+    const reject = (path: (string | number)[], message: string): void =>
       context.addIssue({ code: 'custom', path, message });
-    if (caps && deductions) reject('cannot be combined with caps; remove it', 'deductions');
-    for (const [at, part] of parts.entries()) {
-      for (const [field, problem] of misfitsOf(part, service !== undefined))
-        reject(problem, 'parts', at, field);
-      if (caps && part.points === undefined) reject('is missing', 'parts', at, 'points');
-      for (const field of ['points', 'search', 'scenarios'] as const)
-        if (!caps && part[field] !== undefined) reject('needs a rubric with caps', 'parts', at, field);
-      for (const [i, item] of part.items.entries())
-        if ((caps === undefined) === (item.points === undefined))
-          reject(
-            caps ? 'belongs to the part in a rubric with caps' : 'is missing',
-            'parts',
-            at,
-            'items',
-            i,
-            'points',
-          );
-    }
+    for (const [at, part] of rubric.parts.entries())
+      for (const [field, problem] of misfitsOf(part, rubric.service !== undefined))
+        reject(['parts', at, field], problem);
+    for (const [path, message] of errorsOfForm(rubric)) reject(path, message);
   });
 export type RubricFile = z.infer<typeof rubricFileSchema>;

@@ -3,12 +3,11 @@ import { hash } from 'node:crypto';
 import { planShapeSchema } from '../../../formats/plan/generate/plan-shape.ts';
 import { planSchema } from '../../../formats/plan/plan.ts';
 import { usage } from '../../../support/lab-error.ts';
-import { capsSchema, deductionsSchema, searchSchema } from './rubric-file.ts';
+import { capsSchema, searchSchema } from './rubric-file.ts';
 import * as z from 'zod';
 import { serviceApis } from '../../../formats/recording/source-map.ts';
 
 export type Caps = z.infer<typeof capsSchema>;
-export type Deductions = z.infer<typeof deductionsSchema>;
 
 /** A rubric file can set only `without` of the plans' shape. The steps of the tutorial set more. */
 export const partSearchSchema = searchSchema.extend(planShapeSchema.shape);
@@ -22,8 +21,6 @@ export function fittedSearch(search: PartSearch, features: readonly string[]): P
 const texts = z.array(z.string()).readonly();
 const aboutItem = {
   name: z.string(),
-  /** 0 in a rubric with caps. */
-  points: z.number(),
   says: z.string(),
   /** The items of one checkpoint of the tutorial count as one test. */
   checkpoint: z.string().exactOptional(),
@@ -44,13 +41,7 @@ const rulesItemSchema = z.strictObject({
   ...aboutItem,
   needs: texts,
   /** The names of the test cases. */
-  questions: texts,
-  /** The item's `rules` field as written in the rubric file. Missing in the journals of earlier releases. */
-  selectors: texts.exactOptional(),
-  /** If the part has `covers`: the other fields of the rubric file on which the item's test cases depend. */
-  scope: z.string().exactOptional(),
-  /** Set if the rubric has `caps` or `deductions`. */
-  isWeighted: z.literal(true).exactOptional(),
+  cases: texts,
   /** The test cases of a checkpoint whose advice the instructor does not require. */
   waived: texts.exactOptional(),
   /** The fallback plan for nodes without the `rpc` feature. */
@@ -76,8 +67,9 @@ const partSchema = z.strictObject({
   needs: texts,
   judgedBy: texts,
   items: z.array(itemSchema).readonly(),
-  // The other fields are set only in a rubric with caps.
-  points: z.number().exactOptional(),
+  points: z.number(),
+  /** Set if several parts have this name. They share a column of the gradebook, and this is the part's line in it. */
+  line: z.strictObject({ name: z.string(), says: z.string() }).exactOptional(),
   /** The Raft rules whose violations set this part's cap. No other part lists them. */
   rules: texts.exactOptional(),
   search: partSearchSchema.exactOptional(),
@@ -92,8 +84,7 @@ export type Part = z.infer<typeof partSchema>;
 export const rubricSchema = z.strictObject({
   title: z.string(),
   buildSeconds: z.number(),
-  deductions: deductionsSchema.exactOptional(),
-  caps: capsSchema.exactOptional(),
+  caps: capsSchema,
   service: z.enum(serviceApis).exactOptional(),
   /** The digest of the instructor's skeleton. */
   skeleton: z.string().exactOptional(),
@@ -104,16 +95,11 @@ export const rubricSchema = z.strictObject({
 export type Rubric = z.infer<typeof rubricSchema>;
 
 const digestLength = 16;
-const selectionKeys = ['selectors', 'scope'];
 
-/**
- * Returns the rubric with its digest. The digest covers the descriptions, tests and points. It omits
- * `selectionKeys`, so two ways of selecting the same test cases give the same digest.
- */
+/** Returns the rubric with its digest, which covers the descriptions, tests and points. */
 export function withDigest({
   title,
   buildSeconds,
-  deductions,
   caps,
   service,
   skeleton,
@@ -122,21 +108,17 @@ export function withDigest({
   const rubric = {
     title,
     buildSeconds,
-    ...(deductions && { deductions }),
-    ...(caps && { caps }),
+    caps,
     ...(service && { service }),
     ...(skeleton !== undefined && { skeleton }),
     parts,
   };
-  const text = JSON.stringify(rubric, (key, value: unknown) =>
-    selectionKeys.includes(key) ? undefined : value,
-  );
-  return { ...rubric, digest: hash('sha256', text).slice(0, digestLength) };
+  return { ...rubric, digest: hash('sha256', JSON.stringify(rubric)).slice(0, digestLength) };
 }
 
 /** Returns whether two rubrics have the same tests and points. Their titles and descriptions may differ. */
 export function haveSameScoring(first: Rubric, second: Rubric): boolean {
-  const ignoredKeys = ['title', 'says', 'digest', ...selectionKeys];
+  const ignoredKeys = ['title', 'says', 'digest'];
   const scoring = (rubric: Rubric): string =>
     JSON.stringify(rubric, (key, value: unknown) => (ignoredKeys.includes(key) ? undefined : value));
   return scoring(first) === scoring(second);
@@ -145,7 +127,7 @@ export function haveSameScoring(first: Rubric, second: Rubric): boolean {
 /** Returns the sorted names of all test cases in the rubric. */
 export function caseNamesOf({ parts }: Pick<Rubric, 'parts'>): readonly string[] {
   const named = parts.flatMap(({ items }) =>
-    items.flatMap((item) => (item.kind === 'rules' ? item.questions : [])),
+    items.flatMap((item) => (item.kind === 'rules' ? item.cases : [])),
   );
   return [...new Set(named)].sort();
 }
@@ -170,25 +152,32 @@ export function pointsOf(items: readonly { readonly points: number }[]): number 
   return items.reduce((sum, item) => sum + item.points, 0);
 }
 
-/** Returns the lines of a part in a grade, each of which an instructor can override. */
-export function scoredItems(part: Part): readonly Pick<Item, 'name' | 'points'>[] {
-  return part.points === undefined ? part.items : [{ name: wholePart, points: part.points }];
-}
-
+/** The name of a part's score, unless it has a line of its own. */
 export const wholePart = 'score';
 
+/** Returns the name under which an instructor overrides a part's score, such as `election/score`. */
+export function scoreKey({ name, line }: Part): string {
+  return `${name}/${line?.name ?? wholePart}`;
+}
+
 export function rubricPoints({ parts }: Rubric): number {
-  return Number(pointsOf(parts.flatMap(scoredItems)).toFixed(3));
+  return Number(pointsOf(parts).toFixed(3));
 }
 
 /** Returns the names of the parts in a list such as `election,reads`, as the rubric spells them. */
 export function partsNamed(list: string | undefined, { parts }: Rubric): string[] | undefined {
-  const names = parts.map(({ name }) => name);
+  const names = [...new Set(parts.map(({ name }) => name))];
   return list?.split(',').map((part) => {
     const found = names.find((name) => name === part.trim().toLowerCase());
     if (found !== undefined) return found;
     throw usage(`Unknown part "${part}". --part takes one of: ${names.join(', ')}.`);
   });
+}
+
+/** Returns the rubric with only the parts in `list`, or with all if there is no list. */
+export function withParts(rubric: Rubric, list: string | undefined): Rubric {
+  const names = partsNamed(list, rubric);
+  return withDigest({ ...rubric, parts: rubric.parts.filter(({ name }) => names?.includes(name) ?? true) });
 }
 
 export function hasCheckpoints({ parts }: Rubric): boolean {

@@ -10,7 +10,7 @@ import { defaultRubric, readRubric } from './read-rubric.ts';
 import { partSearchSchema, withDigest, type Item, type Part, type Rubric } from './rubric.ts';
 import { withRules } from './rules-of-parts.ts';
 
-/** Only a scale: every step counts the same. Released rubrics depend on it. */
+/** Only a scale: every step counts the same. */
 const pointsPerStep = 5;
 
 /**
@@ -50,9 +50,9 @@ function searchOf(steps: readonly TutorialStep[]): Pick<Part, 'search'> {
 
 async function itemsOf(step: TutorialStep, waivers: readonly string[]): Promise<Item[]> {
   const { api, cases, plans, needs } = await stepSelection(step);
-  const about = { name: `step-${step.id}`, points: 0, says: step.title, checkpoint: `step ${step.id}` };
-  const [checks, questions] = [api.map(({ name }) => name), cases.map(({ name }) => name)];
-  const waived = questions.filter((name) => waivers.includes(name));
+  const about = { name: `step-${step.id}`, says: step.title, checkpoint: `step ${step.id}` };
+  const [checks, names] = [api.map(({ name }) => name), cases.map(({ name }) => name)];
+  const waived = names.filter((name) => waivers.includes(name));
   const items: Item[] = [];
   if (api.length > 0) items.push({ kind: 'contract', ...about, sections: [], checks, needs });
   if (cases.length > 0)
@@ -60,9 +60,7 @@ async function itemsOf(step: TutorialStep, waivers: readonly string[]): Promise<
       kind: 'rules',
       ...about,
       needs,
-      questions,
-      selectors: [],
-      isWeighted: true,
+      cases: names,
       ...(waived.length > 0 && { waived }),
     });
   for (const { plan } of plans) items.push({ kind: 'plan', ...about, needs, plan, seeds: [plan.seed] });

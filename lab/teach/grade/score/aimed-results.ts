@@ -1,5 +1,5 @@
 /** Says what the job `aimed` has made of a failed test case. */
-import { dataRuleOf } from '../jobs/aim.ts';
+import { dataRuleOf } from '../rubric-tests/aim.ts';
 import { checksOf, type SubmissionProgress } from '../work/job.ts';
 import type { JobCheck } from '../work/job-outcome.ts';
 import { findingOf, provenRuleOf, type ItemFinding } from './item-status.ts';

@@ -1,20 +1,18 @@
 import { beforeAll, expect, test } from '@jest/globals';
 import { type Topic, raftTopics, serviceTopics } from '../../../scenario/topics.ts';
 import { usualTests } from '../../../sim/stages/select-tests.ts';
-import { firstDueJob } from '../testdata/due-jobs.ts';
+import { dueJob } from '../jobs/due-job.ts';
 import { feedbackOf, lossesOf } from '../outputs/feedback.ts';
 import { publish } from '../outputs/published-grade.ts';
 import { renderSubmissionPage } from '../outputs/submission-page.ts';
 import { reviewedGrade, type ReviewedGrade } from '../review/reviewed-grade.ts';
-import { counterexampleNames } from '../rubric/counterexample-names.ts';
-import { pinRubric } from '../rubric/pin-rubric.ts';
 import { courseRubric, readRubric, serviceRubrics } from '../rubric/read-rubric.ts';
 import { caseNamesOf, withDigest, type Rubric } from '../rubric/rubric.ts';
 import { passed, progressWith } from '../testdata/built-in-grade.ts';
 import { student } from '../testdata/course-class.ts';
 import { pass, progress } from '../testdata/small-class.ts';
 import type { JobCheck, JobOutcome } from '../work/job-outcome.ts';
-import { aimFor } from '../jobs/aim.ts';
+import { aimFor } from '../rubric-tests/aim.ts';
 import { chosenRubric } from '../rubric/chosen-rubric.ts';
 import { renderClassPage } from '../outputs/class-page.ts';
 import { formatItem } from '../outputs/describe-grade.ts';
@@ -58,20 +56,20 @@ function gradeWith(
   const done = progress({
     prepare: { ...pass, isSimulated: true },
     counterexamples: examined(
-      rubric.parts.flatMap((part) => counterexampleNames(rubric, part)),
+      rubric.parts.flatMap((part) => part.scenarios ?? []),
       neighbours,
     ),
     aimed: { verdict: 'examined', features: [], checks: aimed },
     rules: examined(caseNamesOf(rubric)),
     'skeleton-tests': examined(rubric.parts.flatMap(({ courseTests = [] }) => courseTests)),
   });
-  expect(firstDueJob(rubric, student, done)).toBeUndefined();
+  expect(dueJob(rubric, { submission: student, progress: done })).toBeUndefined();
   const grade = reviewedGrade({ rubric, cluster: 'process', decisions: [] }, student, done);
   return { ...grade, scores: grade.parts.map(({ earned }) => earned) };
 }
 
 test('verify runs the tests of the built-in rubric', () => {
-  expect(plain.parts.flatMap((part) => counterexampleNames(plain, part))).toEqual(names);
+  expect(plain.parts.flatMap((part) => part.scenarios ?? [])).toEqual(names);
 });
 
 const listsUncharged = (grade: ReviewedGrade) =>
@@ -211,33 +209,21 @@ test('harm that a service also does without snapshots costs once', async () => {
 
 test.each([...serviceRubrics.keys()])('verify runs the tests of the rubric %s', async (name) => {
   const { rubric } = await chosenRubric({ rubric: name });
-  expect(rubric.parts.flatMap((part) => counterexampleNames(rubric, part))).toEqual(
+  expect(rubric.parts.flatMap((part) => part.scenarios ?? [])).toEqual(
     usualTests({ of: serviceTopics }).map((each) => each.name),
   );
 });
 
-test('a class that was graded without episodes keeps its tests, and gets no aimed search', () => {
-  const parts = plain.parts.map((part, at) => ({
-    ...part,
-    scenarios: scenarioNames(raftTopics[at] ?? 'election', undefined),
-  }));
-  const pinned = pinRubric(plain, [withDigest({ ...plain, parts })]);
-  expect(pinned.parts.flatMap((part) => counterexampleNames(pinned, part))).toHaveLength(79);
+test('a rubric without episodes has no aimed search, and one without neighbours none in it', () => {
+  const without = (kind: string) =>
+    plain.parts.map((part) => ({
+      ...part,
+      scenarios: (part.scenarios ?? []).filter((name) => !name.includes(kind)),
+    }));
   const proven = progress({ rules: { verdict: 'examined', features: [], checks: [failed('one-vote')] } });
-  expect([pinned, plain].map((each) => aimFor(each.parts, proven).rules)).toEqual([[], ['one-vote-a-term']]);
-});
-
-test('a class that was graded without neighbours keeps its tests, also in the aimed search', () => {
-  const parts = plain.parts.map((part) => ({
-    ...part,
-    scenarios: (part.scenarios ?? []).filter((name) => !name.includes('/neighbours-')),
-  }));
-  const pinned = pinRubric(plain, [withDigest({ ...plain, parts })]);
-  expect(pinned.parts).toEqual(parts);
-  expect([pinned, plain].map((each) => aimFor(each.parts, progress({})).hasNeighbours)).toEqual([
-    undefined,
-    true,
-  ]);
+  expect(aimFor(plain.parts, proven)).toMatchObject({ rules: ['one-vote-a-term'], hasNeighbours: true });
+  expect(aimFor(without('/episode-'), proven).rules).toEqual([]);
+  expect(aimFor(without('/neighbours-'), proven).hasNeighbours).toBeUndefined();
 });
 
 test('a neighbour caps the part that its harm needs', () => {
@@ -313,13 +299,4 @@ test('code that does not run in the simulator is marked, not failed', () => {
     done,
   );
   expect([earned, parts.every(({ items }) => items[0]?.isProvisional)]).toEqual([100, true]);
-});
-
-test('a class that was graded without scenarios keeps its rubric', () => {
-  const parts = plain.parts.map(({ scenarios: _, ...part }) => ({
-    ...part,
-    ...(part.search && { search: { ...part.search, seeds: 20 } }),
-  }));
-  const earlier = withDigest({ ...plain, parts });
-  expect(pinRubric(plain, [earlier]).digest).toBe(earlier.digest);
 });

@@ -1,7 +1,7 @@
 /** Reads a part's results from the job `counterexamples`. */
 import { testNamed, topicIn } from '../../../sim/counterexamples/tests.ts';
-import { counterexampleNames, topicsWithNeighbours } from '../rubric/counterexample-names.ts';
-import type { Part, Rubric } from '../rubric/rubric.ts';
+import { topicsWithNeighbours } from '../rubric/counterexample-names.ts';
+import type { Part } from '../rubric/rubric.ts';
 import { checksOf, finalOutcome, type SubmissionProgress } from '../work/job.ts';
 import type { JobCheck } from '../work/job-outcome.ts';
 import { findingOf } from './item-status.ts';
@@ -9,15 +9,11 @@ import { isDecided, withoutResult, type GradedTest } from './test-results.ts';
 import { describeLayer, isOfRaft } from '../../../sim/counterexamples/layer.ts';
 import { isServiceTopic } from '../../../scenario/topics.ts';
 
-export function counterexampleResults(
-  rubric: Rubric,
-  part: Part,
-  progress: SubmissionProgress,
-): GradedTest[] {
-  const names = counterexampleNames(rubric, part);
+export function counterexampleResults(part: Part, progress: SubmissionProgress): GradedTest[] {
+  const names = part.scenarios ?? [];
   if (names.length > 0 && finalOutcome(progress, 'counterexamples')?.verdict === 'undecided')
     return [withoutResult('counterexamples', progress, 'counterexamples')];
-  const { isMasked, areTooMany } = earlierBugsIn(rubric, part, progress);
+  const { isMasked, areTooMany } = earlierBugsIn(part, progress);
   const topics = topicsWithNeighbours(part);
   const isNeighbour = (name: string): boolean =>
     topics.some((topic) => topic === topicIn(name)) && testNamed(name)?.kind === 'neighbour';
@@ -30,12 +26,12 @@ export function counterexampleResults(
  * A service's test with snapshots is masked if it fails with harm that the earlier part pays for. It says nothing about
  * snapshots, so it does not count, unless that leaves no more than half of the part's handwritten scenarios.
  */
-export function earlierBugsIn(rubric: Rubric, part: Part, progress: SubmissionProgress) {
+export function earlierBugsIn(part: Part, progress: SubmissionProgress) {
   const checks = checksOf(progress, 'counterexamples');
   const isEarlierGraded = checks.some(({ check }) => topicIn(check) === 'kv');
   const isMasked = ({ counterexample }: JobCheck): boolean =>
     isEarlierGraded && counterexample?.isOfEarlierPart === true && !isOfRaft(counterexample.layer);
-  const names = counterexampleNames(rubric, part);
+  const names = part.scenarios ?? [];
   const own = checks.filter(({ check }) => names.includes(check) && isHandwritten({ name: check }));
   const masked = own.filter(isMasked).length;
   const shown = own.filter((check) => !isMasked(check) && isDecided(resultOf(check))).length;

@@ -1,7 +1,7 @@
 /**
  * Computes a submission's points from the outcomes of its jobs. Pure: the same journal gives the same grade.
  */
-import { pointsOf, type Part, type Rubric } from '../rubric/rubric.ts';
+import { pointsOf, type Rubric } from '../rubric/rubric.ts';
 import {
   isAttempted,
   isCourse,
@@ -13,11 +13,10 @@ import {
 import type { SubmissionProgress } from '../work/job.ts';
 import { findBlocker } from '../jobs/blocker.ts';
 import { clockOf, starterClockOf } from './clock.ts';
-import { missingFeatures, testFor } from '../jobs/item-jobs.ts';
+import { missingFeatures, testFor } from '../rubric-tests/item-tests.ts';
 import { type GradedStatus, isUngraded, type ItemGrade, rounded, unmapped } from './item-score.ts';
-import { itemGrades } from './legacy/item-grades.ts';
 import { partScores } from './part-scores.ts';
-import { isGradedByHarm } from '../jobs/required-jobs.ts';
+import { isGradedByHarm } from '../rubric-tests/graded-parts.ts';
 import { describeWaivers } from './waivers.ts';
 
 export { isUngraded, rounded, type GradedStatus, type ItemGrade };
@@ -27,15 +26,15 @@ export type PartGrade = ReturnType<typeof partGrade>;
 
 export function gradeOf(rubric: Rubric, submission: SubmissionRecord, progress: SubmissionProgress) {
   const blocker = findBlocker(submission, progress);
-  const { caps } = rubric;
-  const items =
-    caps === undefined
-      ? itemGrades(rubric, submission, progress, blocker)
-      : partScores({ ...rubric, caps }, { submission, progress, blocker }).map((score) => [score]);
-  const parts = rubric.parts.map((part, at) => partGrade(part, items[at] ?? []));
+  const scores = partScores(rubric, { submission, progress, blocker });
+  const parts = [...Map.groupBy(rubric.parts, ({ name }) => name)].map(([name, same]) =>
+    partGrade(
+      { name, says: same[0]?.says ?? '' },
+      scores.filter((_, at) => rubric.parts[at]?.name === name),
+    ),
+  );
   const isByHarm = isGradedByHarm(rubric, { submission, progress });
-  const byClusterRuns =
-    blocker === undefined && !isByHarm ? describeFallback(rubric, submission, progress) : [];
+  const notes = blocker === undefined && !isByHarm ? describeFallback(rubric, submission, progress) : [];
   const sum = (of: (part: PartGrade) => number): number =>
     rounded(parts.reduce((all, part) => all + of(part), 0));
   return {
@@ -43,15 +42,15 @@ export function gradeOf(rubric: Rubric, submission: SubmissionRecord, progress: 
     name: nameOf(submission),
     students: submission.students,
     digest: submission.digest,
-    /** Notes on what was graded: which of several Raft implementations, `byClusterRuns`, and waivers. */
+    /** Notes on what was graded: which of several Raft implementations, `notes`, and waivers. */
     selection: [
       ...(submission.selection ?? []),
-      ...byClusterRuns,
+      ...notes,
       ...describeWaivers(rubric, progress),
-      ...(caps && isLabNode(submission) ? [labNode] : []),
+      ...(isLabNode(submission) ? [labNode] : []),
     ],
     /** A note if cluster runs replaced the test cases of some items for a student's raft.go. */
-    byClusterRuns,
+    notes,
     /** Whether only the course's tests and counterexamples count. */
     isByHarm,
     /** Whether a student's raft.go ran in virtual or real time. Undefined for other nodes, and before any run. */
@@ -98,7 +97,7 @@ function describeFallback(
   ];
 }
 
-function partGrade(part: Part, items: ItemGrade[]) {
+export function partGrade(part: { readonly name: string; readonly says: string }, items: ItemGrade[]) {
   return {
     name: part.name,
     says: part.says,
@@ -114,7 +113,7 @@ export function isSkipped({ status }: ItemGrade): boolean {
   return status.state === 'skipped';
 }
 
-/** Returns the rubric items of one part, or of all parts of a grade. */
+/** Returns the lines of one column, or those of a whole grade, which are in the order of the rubric's parts. */
 export function itemsOf(graded: Grade | PartGrade): readonly ItemGrade[] {
   return 'parts' in graded ? graded.parts.flatMap((part) => part.items) : graded.items;
 }

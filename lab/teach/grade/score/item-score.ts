@@ -1,6 +1,5 @@
 import type { Skip } from '../../../support/check-outcome.ts';
 import type { Calculation } from './calculation.ts';
-import type { Item } from '../rubric/rubric.ts';
 import type { ItemStatus } from './item-status.ts';
 
 export type GradedStatus =
@@ -20,22 +19,18 @@ export const unmapped: Skip = {
   remedy: 'In the rubric, give the item a plan.',
 };
 
-/** One line of a grade. In a rubric with caps, each part has a single one. */
-export interface ItemGrade extends Pick<Item, 'name' | 'says' | 'points'>, Omit<ItemScore, 'key' | 'item'> {
-  /** Whether the item's plan graded it, because its test cases could not run. */
-  readonly isByFallback?: boolean;
+/** One line of a grade: the score of a part of the rubric. */
+export interface ItemGrade {
+  readonly name: string;
+  readonly says: string;
+  readonly points: number;
+  /** Set unless the line shares its column of the gradebook with others. */
   readonly isWholePart?: true;
-  readonly calculation?: Calculation;
-}
-
-export interface ItemScore {
-  /** `part/item` */
-  readonly key: string;
-  readonly item: Item;
   readonly status: GradedStatus;
   readonly earned: number;
   /** The points that could be graded. */
   readonly maximum: number;
+  readonly calculation?: Calculation;
 }
 
 /** Returns whether the item's points are excluded from both the score and the maximum. */

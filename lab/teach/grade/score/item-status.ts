@@ -2,7 +2,6 @@
 import { raftRules, type RaftRuleName } from '../../../check/rules/rules.ts';
 import { failureLines } from '../../../conformance/api/doctor.ts';
 import { allCases } from '../../../conformance/cases/all-cases.ts';
-import type { ReproducerInfo } from '../../../results/report/run-info.ts';
 import { describeSkip } from '../../../support/check-outcome.ts';
 import type { JobCheck, JobEvidence, JobFinding, JobSkip } from '../work/job-outcome.ts';
 
@@ -27,33 +26,21 @@ export interface ItemFinding extends JobFinding, Replayable {
   readonly isUncharged?: true;
   /** Set if the reason is that an earlier part has paid for the same harm. */
   readonly isChargedEarlier?: true;
-  /** Whether it sets its part's cap, or is the first functional test that failed. Set only if the rubric has `caps`. */
+  /** Whether it sets its part's cap, or is the first functional test that failed. */
   readonly isDecisive?: boolean;
-  /** What its bug cost. Set only if the rubric has `deductions`. */
-  readonly charge?: {
-    /** The points that this item lost. Only the item's first finding of each bug has any. */
-    readonly points: number;
-    /** The items that lost points for the bug, as `part/item`. */
-    readonly items: readonly string[];
-    /** The test case, check or property that shows the bug best. */
-    readonly bug: string;
-  };
 }
 
 /** The evidence for a rubric item's result, from one run or one set of checks. */
-export interface ItemEvidence extends Omit<JobEvidence, 'smallTest' | 'findings'> {
+export interface ItemEvidence extends Omit<JobEvidence, 'findings'> {
   readonly findings: readonly ItemFinding[];
   /** The failed test cases that cost no points. */
   readonly feedback?: readonly ItemFinding[];
-  readonly reproducer?: ReproducerInfo;
   readonly seed?: number;
-  /** What the node did wrong in the first test case that it failed. */
-  readonly seen?: string | undefined;
 }
 
 /**
  * The status of a rubric item:
- * - `earned` or `lost`, with the evidence. With caps or deductions, a lost item may keep points;
+ * - `earned` or `lost`, with the evidence. A lost item may keep points;
  * - `unsupported`: the node does not list a required feature;
  * - `not-graded`: inconclusive because of the lab or its machine;
  * - `skipped`: the lab cannot test it on this machine;
@@ -65,15 +52,12 @@ export type ItemStatus =
       readonly state: 'lost';
       readonly why: string;
       readonly shown: readonly ItemEvidence[];
-      /** In a rubric with deductions: the item's status if its failed test cases are ignored, unless it is a pass. */
-      readonly remainder?: ItemStatus;
       /** The first test that did not pass. */
       readonly first?: Replayable | undefined;
     }
   | {
       readonly state: 'unsupported';
       readonly why: string;
-      readonly reason?: string;
       readonly first?: Replayable;
     }
   | { readonly state: 'not-graded'; readonly why: string }
@@ -89,7 +73,6 @@ export function unsupported(missingFeatures: readonly string[]): ItemStatus {
   return {
     state: 'unsupported',
     why: `Not tried: ${reason}`,
-    reason,
     first: { replayFlags: flagsNeeding(missingFeatures) },
   };
 }

@@ -78,10 +78,10 @@ test.each([
 ])('overload in %s leaves its part ungraded, and is retried', (name, kind) => {
   const results = { cases: [untried(name, 'lab')] };
   expect(gradeWith(withTests, results)).toMatchObject({ earned: 75, maximum: 75 });
-  const { submission: student, progress } = graded(withTests, results);
-  expect(nextRetry(withTests, student, progress, { attemptsMade: new Map(), hasDiskFaults: true })).toEqual({
+  const budget = { attemptsMade: new Map<string, number>(), hasDiskFaults: true };
+  expect(nextRetry(withTests, graded(withTests, results), budget)).toMatchObject({
     kind,
-    only: [name],
+    [kind === 'rules' ? 'cases' : 'tests']: [name],
   });
 });
 

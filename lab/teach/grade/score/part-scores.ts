@@ -1,4 +1,4 @@
-/** Scores the parts of a rubric with caps. */
+/** Scores the parts of a rubric. */
 import { worstFirst } from '../../../check/rules/impacts.ts';
 import { isAfter } from '../../../scenario/topics.ts';
 import { lastTopicOf } from '../rubric/counterexample-names.ts';
@@ -8,24 +8,24 @@ import { finalOutcome } from '../work/job.ts';
 import { asOneFailure, noEvidence } from '../work/job-outcome.ts';
 import type { Blocker } from '../jobs/blocker.ts';
 import { scoreOf, type Calculation } from './calculation.ts';
-import { missingFeatures } from '../jobs/item-jobs.ts';
+import { missingFeatures } from '../rubric-tests/item-tests.ts';
 import { isUngraded, notAttempted, type GradedStatus, type ItemGrade } from './item-score.ts';
 import { flagsNeeding, skippedStatus, unsupported, type ItemEvidence } from './item-status.ts';
 import { testsOfParts, type PartTests } from './part-tests.ts';
-import { isDue, listTestJobs } from '../jobs/list-jobs.ts';
-import type { Graded } from '../jobs/required-jobs.ts';
+import { dueJob } from '../jobs/due-job.ts';
+import type { Graded } from '../rubric-tests/graded-parts.ts';
 import { failuresIn, isDecided, type ScoredFailure, type GradedTest } from './test-results.ts';
 import { takesNoSnapshots } from '../../../sim/counterexamples/features.ts';
 
 type Scored = Pick<ItemGrade, 'status' | 'calculation'>;
 
 export function partScores(
-  rubric: Rubric & { readonly caps: Caps },
+  rubric: Rubric,
   graded: Graded & { readonly blocker: Blocker | undefined },
 ): ItemGrade[] {
-  const { submission, progress, blocker } = graded;
+  const { submission, blocker } = graded;
   // Any test can set the cap of any part, so no part has a score before the last job.
-  const isPending = listTestJobs(rubric, submission).some((listed) => isDue(listed, progress));
+  const isPending = dueJob(rubric, graded) !== undefined;
   const tested = blocker === undefined && !isPending ? testsOfParts(rubric, graded) : [];
   const failures = failuresByPart(tested);
   const score = (part: Part): Scored => {
@@ -39,13 +39,11 @@ export function partScores(
       : calculate(tests, failures.get(part) ?? [], rubric.caps);
   };
   return rubric.parts.map((part) => {
-    const { says, points = 0 } = part;
+    const { says, points, line } = part;
     const scored = score(part);
     const earned = scored.calculation === undefined ? 0 : scoreOf(scored.calculation);
     return {
-      name: wholePart,
-      isWholePart: true,
-      says,
+      ...(line ?? { name: wholePart, says, isWholePart: true }),
       points,
       earned,
       maximum: isUngraded(scored) ? 0 : points,
@@ -112,7 +110,7 @@ function calculate(tests: PartTests, failures: readonly ScoredFailure[], caps: C
   );
   const [worst] = capping;
   const calculation: Calculation = {
-    points: part.points ?? 0,
+    points: part.points,
     passed: functional.length - failed.length,
     tests: functional.length,
     source,

@@ -2,18 +2,13 @@
 import type { Item, Part, Rubric } from '../rubric/rubric.ts';
 import { isCourse } from '../submission/submission.ts';
 import type { Calculation } from './calculation.ts';
-import { checksOfItem } from '../jobs/case-tally.ts';
+import { checksOfItem, testFor } from '../rubric-tests/item-tests.ts';
 import { counterexampleResults, isHandwritten, aimedResults } from './counterexample-results.ts';
-import { testFor } from '../jobs/item-jobs.ts';
+import { listTests } from '../rubric-tests/list-tests.ts';
+import { isOfSearch } from '../rubric-tests/rubric-test.ts';
 import { unmapped } from './item-score.ts';
 import type { ItemFinding } from './item-status.ts';
-import {
-  gradedItems,
-  implementedParts,
-  isGradedByHarm,
-  searchJobsOf,
-  type Graded,
-} from '../jobs/required-jobs.ts';
+import { gradedItems, implementedParts, isGradedByHarm, type Graded } from '../rubric-tests/graded-parts.ts';
 import {
   combined,
   failuresIn,
@@ -41,12 +36,12 @@ export interface PartTests extends Pick<Calculation, 'source'> {
 
 export function testsOfParts(rubric: Rubric, graded: Graded): PartTests[] {
   return isGradedByHarm(rubric, graded)
-    ? implementedParts(rubric, graded).map((part) => testsByHarm(rubric, part, graded))
+    ? implementedParts(rubric, graded).map((part) => testsByHarm(part, graded))
     : testsByItems(rubric, graded);
 }
 
-function testsByHarm(rubric: Rubric, part: Part, { progress }: Graded): PartTests {
-  const own = [...counterexampleResults(rubric, part, progress), ...aimedResults(part, progress)];
+function testsByHarm(part: Part, { progress }: Graded): PartTests {
+  const own = [...counterexampleResults(part, progress), ...aimedResults(part, progress)];
   const course = resultsOfCourseTests(part, progress);
   const feedback = part.items
     .flatMap((item) => (item.kind === 'rules' ? checksOfItem(item, progress) : []))
@@ -67,7 +62,7 @@ function testsByHarm(rubric: Rubric, part: Part, { progress }: Graded): PartTest
 
 function testsByItems(rubric: Rubric, graded: Graded): PartTests[] {
   const { submission, progress } = graded;
-  const searches = searchJobsOf(rubric, graded);
+  const searches = listTests(rubric, graded).filter(isOfSearch);
   let hasFailed = false;
   return implementedParts(rubric, graded).map((part) => {
     const ran = gradedItems(part, submission).map((item) => ({
@@ -83,9 +78,10 @@ function testsByItems(rubric: Rubric, graded: Graded): PartTests[] {
     const own = items.flatMap(({ results }) => results);
     const course = resultsOfCourseTests(part, progress);
     const searched = searches
-      .filter((job) => job.part === part.name)
-      .map((job) => resultOfRun(job.kind, job, progress));
-    const all = [...own, ...(course ?? []), ...searched, ...counterexampleResults(rubric, part, progress)];
+      .filter((test) => test.kind === 'search' || test.kind === 'plan')
+      .filter((test) => test.part === part.name)
+      .map((test) => resultOfRun(test.kind === 'plan' ? 'cluster' : 'search', test, progress));
+    const all = [...own, ...(course ?? []), ...searched, ...counterexampleResults(part, progress)];
     const capping = failuresIn(all);
     const spoiled = all.find(({ outcome }) => outcome === 'spoiled');
     if (course !== undefined)

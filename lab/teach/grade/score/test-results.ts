@@ -1,12 +1,13 @@
 /** Turns the outcomes of jobs into the results of single tests, whichever stage ran them. */
 import type { Severity } from '../../../check/rules/impacts.ts';
 import { describeSkip } from '../../../support/check-outcome.ts';
-import { selectsCheck } from '../rubric/item-selection.ts';
+import { selectsCheck } from '../rubric/api-checks.ts';
 import { stepOf, type Item, type Part } from '../rubric/rubric.ts';
-import { checksOf, finalOutcome, jobKey, type Job, type SubmissionProgress } from '../work/job.ts';
+import { checksOf, finalOutcome, jobKey, type SubmissionProgress } from '../work/job.ts';
 import { asOneFailure, type JobCheck, type JobSkip } from '../work/job-outcome.ts';
-import { checksOfItem } from '../jobs/case-tally.ts';
-import { featuresOf, missingFeatures, planJobs, runsPlans, testFor } from '../jobs/item-jobs.ts';
+import { planTests } from '../rubric-tests/list-tests.ts';
+import type { PlanTest, SearchTest } from '../rubric-tests/rubric-test.ts';
+import { checksOfItem, featuresOf, missingFeatures, runsPlans, testFor } from '../rubric-tests/item-tests.ts';
 import {
   findingOf,
   flagsNeeding,
@@ -71,7 +72,7 @@ export function resultsOfItem(part: Part, item: Item, progress: SubmissionProgre
   const missing = test === undefined ? ['rpc'] : missingFeatures(test, progress);
   if (missing.length > 0) {
     const why = `the node does not list ${missing.join(' and ')} among its features`;
-    return (item.kind === 'rules' ? item.questions : [name]).map((each) => ({
+    return (item.kind === 'rules' ? item.cases : [name]).map((each) => ({
       name: each,
       outcome: 'failed',
       why,
@@ -87,19 +88,15 @@ export function resultsOfItem(part: Part, item: Item, progress: SubmissionProgre
       checks.flatMap((check) => resultOfCheck(check, stepFlags)),
     );
   }
-  const jobs = test?.kind === 'plan' && runsPlans(part, progress) ? planJobs(part.name, test) : [];
   const runs = combined(
     name,
-    jobs.map((job) => resultOfRun(name, job, progress)),
+    planTests(part, item, progress).map((run) => resultOfRun(name, run, progress)),
   );
   if (item.kind === 'plan' || !featuresOf(progress).includes('rpc')) return runs;
   const checks = checksOfItem(item, progress);
-  const cases = item.questions.flatMap((each): GradedTest[] => {
+  const cases = item.cases.flatMap((each): GradedTest[] => {
     const check = checks.find((result) => result.check === each);
     if (check === undefined) return [withoutResult(each, progress, 'rules')];
-    // Earlier releases stored advice as a pass, even if the step required it.
-    if (item.checkpoint !== undefined && check.examined?.hints !== undefined)
-      return [{ name: each, outcome: 'failed', why: `${check.says} ${check.text}`, replayFlags: stepFlags }];
     return resultOfCheck(afterWaivers(item, check), stepFlags);
   });
   return runs.length === 0 ? cases : [...cases.filter(isDecided), ...runs];
@@ -125,11 +122,11 @@ export function withoutResult(name: string, progress: SubmissionProgress, job: s
   return {
     name,
     outcome: 'spoiled',
-    why: why ?? 'it has no result. If this version of the lab no longer has it, add --regrade.',
+    why: why ?? 'it has no result',
   };
 }
 
-/** @param usualFlags repeat a check for which an earlier release stored none */
+/** @param usualFlags repeat a check that has no flags of its own */
 function resultOfCheck(check: JobCheck, usualFlags = `--only ${check.check}`): GradedTest[] {
   const { check: name, outcome, cause, text: why, skipped, diagnosis, replayFlags = usualFlags } = check;
   if (outcome === 'not-tried') {
@@ -153,18 +150,13 @@ function resultOfCheck(check: JobCheck, usualFlags = `--only ${check.check}`): G
 
 export function resultOfRun(
   name: string,
-  job: Extract<Job, { part: string }>,
+  job: PlanTest | SearchTest,
   progress: SubmissionProgress,
 ): GradedTest {
   const outcome = finalOutcome(progress, jobKey(job));
   if (outcome === undefined || outcome.verdict === 'examined')
     throw new TypeError(`${jobKey(job)} has no run`);
-  const { smallTest: reproducer, ...rest } = outcome;
-  const evidence: ItemEvidence = {
-    ...rest,
-    ...(reproducer && { reproducer }),
-    ...(job.kind !== 'search' && { seed: job.kind === 'plan' ? job.plan.seed : job.seed }),
-  };
+  const evidence: ItemEvidence = { ...outcome, ...(job.kind === 'plan' && { seed: job.plan.seed }) };
   switch (outcome.verdict) {
     case 'pass':
       return { name, outcome: 'passed', runs: [evidence] };

@@ -10,7 +10,7 @@ import { classWaivers } from '../class-rubric.ts';
 import { chosenRubric } from '../rubric/chosen-rubric.ts';
 import { stepsRubric } from '../rubric/steps-rubric.ts';
 import { beginGrading } from '../work/journal.ts';
-import { runRulesJob } from '../work/rules-job.ts';
+import { gradedCases } from '../testdata/graded-cases.ts';
 import { gradeWith } from './testdata/part-scores-tests.ts';
 
 const advice = 'writes-need-no-heartbeat';
@@ -22,12 +22,12 @@ async function resultsOf(solved: string, name: string, from = '', to = '') {
   await writeFile(file, edited(source, from, to));
   const context = { out: join(folder.path, 'store'), signal: new AbortController().signal };
   const testbed = await buildVirtualTestbed(await findNode({ folder: folder.path }), context);
-  const { outcome } = await runRulesJob(testbed, context, {
-    questions: [name],
+  const cases = await gradedCases(testbed, context, {
+    cases: [name],
     steps: {},
     features: ['rpc'],
   });
-  return { cases: outcome.checks };
+  return { cases };
 }
 
 test('a recommendation costs its step unless the instructor waives it, which the grade then says', async () => {

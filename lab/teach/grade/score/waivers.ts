@@ -2,7 +2,7 @@
 import type { Rubric, RulesItem } from '../rubric/rubric.ts';
 import type { SubmissionProgress } from '../work/job.ts';
 import type { JobCheck } from '../work/job-outcome.ts';
-import { checksOfItem } from '../jobs/case-tally.ts';
+import { checksOfItem } from '../rubric-tests/item-tests.ts';
 
 function isWaived({ waived = [] }: RulesItem, { check, isWaivable }: JobCheck): boolean {
   return isWaivable === true && waived.includes(check);

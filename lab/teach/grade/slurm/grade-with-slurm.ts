@@ -13,8 +13,7 @@ import { shellWord } from '../../../support/shell-word.ts';
 import { announceSkips } from '../announce-skips.ts';
 import { classClock } from '../class-clock.ts';
 import { classDecisions, type DecisionOptions } from '../class-decisions.ts';
-import { classRubric } from '../class-rubric.ts';
-import { classVersion, ownVersion, showGrades } from '../class-version.ts';
+import { gradedSoFar } from '../class-rubric.ts';
 import { openGradesFolder } from '../work/grades-folder.ts';
 import type { GradedClass } from '../work/journal-lines.ts';
 import { gather, readGradedFolder, type GradedFolder } from '../merge/gather.ts';
@@ -47,16 +46,12 @@ export interface SlurmOptions extends DecisionOptions {
 /** @throws LabError `environment` if Slurm is missing or rejects the jobs */
 export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly ReviewedGrade[]> {
   const { out, jobs, command, options, signal, logLine } = slurm;
-  // The rubric's test cases and the clock are chosen once, here. Each Slurm job reads them from the journal that
-  // `prepareShares` writes for it.
+  // The clock is chosen once, here. Each Slurm job reads it from the journal that `prepareShares` writes for it.
   const gradedClass = {
     ...slurm.gradedClass,
-    rubric: await classRubric(slurm.gradedClass.rubric, slurm),
-    lab: await classVersion(slurm),
     decisions: await classDecisions(slurm),
     clock: await classClock(slurm.gradedClass.clock, { ...slurm.gradedClass, out, logLine }),
   };
-  if (gradedClass.lab !== ownVersion) return showGrades(gradedClass, slurm);
   await openGradesFolder(out);
   const realOut = await realpath(out);
   /** The folder that contains each Slurm job's output folder and log. */
@@ -68,8 +63,9 @@ export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Revi
   const gatherShares = async (): Promise<readonly ReviewedGrade[]> => {
     const names = await readdir(shares).catch(() => []);
     const parts: GradedFolder[] = [];
-    for (const name of names.filter((fileName) => !fileName.endsWith('.log')))
-      parts.push(await readGradedFolder(join(shares, name), logLine));
+    for (const folder of names.filter((name) => !name.endsWith('.log')).map((name) => join(shares, name)))
+      if ((await gradedSoFar(folder)).gradedClass !== undefined)
+        parts.push(await readGradedFolder(folder, logLine));
     return gather(gradedClass, parts, out, logLine);
   };
 

@@ -11,7 +11,6 @@ import type { FolderEntry } from '../../../support/read-folder.ts';
 import { isArchive, isClutter, isManifest, stemOf } from '../../../hosts/project/file-names.ts';
 import { uploadsAmong, type Upload } from './lms-names.ts';
 import { isGoFile, isRaftFile, readGoFile } from '../../sources/raft-sources.ts';
-import type { Reading } from './selection.ts';
 import { hasStarterExtension, starterLanguageOf } from './starter-files.ts';
 
 export interface ClassEntry {
@@ -39,7 +38,7 @@ export interface ClassEntries {
   readonly ignored: readonly IgnoredEntry[];
 }
 
-export interface ListOptions extends Pick<Reading, 'byName' | 'ignoresAutolab'> {
+export interface ListOptions {
   /** The absolute path of the output folder. */
   readonly out: string;
   /**
@@ -55,23 +54,20 @@ export const outputFolders: readonly string[] = ['submissions', 'work', 'shares'
 /** @throws LabError `usage` if the folder cannot be read */
 export async function listClass(
   directory: string,
-  { out, followsLinks, byName, ignoresAutolab }: ListOptions,
+  { out, followsLinks }: ListOptions,
 ): Promise<ClassEntries> {
   const names = await readdir(directory, { encoding: 'buffer' }).catch((cause: unknown) => {
     throw new LabError('usage', `cannot read the submissions in ${directory}: ${messageOf(cause)}`, {
       cause,
     });
   });
-  const uploads = uploadsAmong(
-    names.map(printableName).filter((name) => !isClutter(name)),
-    { byName, ignoresAutolab },
-  );
+  const uploads = uploadsAmong(names.map(printableName).filter((name) => !isClutter(name)));
   const entries: ClassEntry[] = [];
   const ignored: IgnoredEntry[] = [];
   for (const name of names.toSorted((a, b) => Buffer.compare(a, b))) {
     const found = await entryAt(Buffer.concat([Buffer.from(join(directory, '/')), name]), followsLinks);
     const entry = { ...found, upload: uploads.get(found.name) };
-    const reason = await whyIgnored(entry, out, byName);
+    const reason = await whyIgnored(entry, out);
     if (reason === undefined) entries.push(entry);
     else ignored.push({ name: entry.name, reason });
   }
@@ -94,7 +90,7 @@ export async function fileOf({ path }: ClassEntry): Promise<{ directory: string;
   return { directory: dirname(file), entry: { path: basename(file), kind, bytes: size } };
 }
 
-async function whyIgnored(entry: ClassEntry, out: string, byName: boolean): Promise<string | undefined> {
+async function whyIgnored(entry: ClassEntry, out: string): Promise<string | undefined> {
   const { path, name, kind, upload } = entry;
   if (isClutter(name)) return 'hidden, or created by a tool or an operating system';
   const has = (file: string): boolean => existsSync(join(path.toString(), file));
@@ -103,7 +99,7 @@ async function whyIgnored(entry: ClassEntry, out: string, byName: boolean): Prom
   const isOutput = [...outputFolders, 'unpacked'].some((folder) => path.toString() === join(out, folder));
   if (isOutput && existsSync(join(out, 'journal.jsonl'))) return 'written by raft-lab grade';
   if (kind === 'special') return 'a pipe, a socket, a device, or a link in an archive';
-  if (kind !== 'file' || upload !== undefined || isManifest(name) || (await mayBeRaft(entry, byName)))
+  if (kind !== 'file' || upload !== undefined || isManifest(name) || (await mayBeRaft(entry)))
     return undefined;
   return 'neither a folder, an archive nor a file with a Raft';
 }
@@ -112,12 +108,12 @@ async function whyIgnored(entry: ClassEntry, out: string, byName: boolean): Prom
  * Returns whether a file outside the students' folders could be a student's Raft. Also returns true for an
  * unreadable source file, so that the student is listed with the read error instead of being ignored.
  */
-async function mayBeRaft(loose: ClassEntry, byName: boolean): Promise<boolean> {
-  if (!(byName ? isGoFile : hasStarterExtension)(loose.name)) return false;
+async function mayBeRaft(loose: ClassEntry): Promise<boolean> {
+  if (!hasStarterExtension(loose.name)) return false;
   try {
     const { directory, entry } = await fileOf(loose);
     const { text } = await readGoFile(directory, entry);
-    if (!byName && starterLanguageOf(loose.name, text) !== undefined) return true;
+    if (starterLanguageOf(loose.name, text) !== undefined) return true;
     return isGoFile(loose.name) && isRaftFile({ text, path: loose.name });
   } catch {
     return true;

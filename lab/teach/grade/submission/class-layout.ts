@@ -52,15 +52,15 @@ const repositoryPaths = ['src/raft1', 'src/raft', 'raft1', 'raft'].map((folder) 
 /** @throws LabError `usage` if there is nothing to grade */
 export async function layoutOf(
   directory: string,
-  { out, staging, single, byName, ignoresAutolab }: LayoutOptions,
+  { out, staging, single }: LayoutOptions,
 ): Promise<ClassLayout> {
   const root = await entryAt(Buffer.from(resolve(directory)));
   const asOne = (layoutNote?: string): ClassLayout => ({ students: [[root]], ignored: [], layoutNote });
   if (single && root.kind !== 'broken link' && root.kind !== 'special') return asOne();
-  const options = { out, byName, ignoresAutolab, followsLinks: root.kind !== 'archive' };
+  const options = { out, followsLinks: root.kind !== 'archive' };
   const folder = root.kind === 'archive' ? await unpackClass(root, staging) : resolve(directory);
   const listed = await listClass(folder, options);
-  const marker = await singleSubmissionMarker(folder, listed.students, byName);
+  const marker = await singleSubmissionMarker(folder, listed.students);
   if (marker !== undefined)
     return asOne(
       `${directory} is read as one submission, because it has ${marker}. If the folder holds the submissions of several students, move that file elsewhere.`,
@@ -98,12 +98,11 @@ async function unpackClass(archive: ClassEntry, staging: string): Promise<string
 async function singleSubmissionMarker(
   folder: string,
   students: readonly StudentEntries[],
-  byName: boolean,
 ): Promise<string | undefined> {
   const names = students.flat().map(({ name }) => name);
   if (studentsAmong(names) > 1) return undefined;
   if (names.includes(manifestName)) {
-    if (!byName) await refuseTemplate(folder, students);
+    await refuseTemplate(folder, students);
     return manifestName;
   }
   // A path such as `src/raft/raft.go` suggests that the folder is one student's repository. Ignore this sign
@@ -162,14 +161,14 @@ async function classInside(
   if (
     folder === undefined ||
     listed === undefined ||
-    (await singleSubmissionMarker(folder, listed.students, options.byName)) !== undefined
+    (await singleSubmissionMarker(folder, listed.students)) !== undefined
   )
     return undefined;
   const nodes = (await studentsWithNodes(listed.students)).filter(([{ name }]) => !isBackup(name));
   // The folder holds a class if it has an export's list of students, if the file names identify several
   // students, or if the outermost wrapper folder directly contains several Raft implementations.
   const isClass =
-    (!options.byName && (await readRoster(folder, listed.students)).file !== undefined) ||
+    (await readRoster(folder, listed.students)).file !== undefined ||
     studentsAmong(listed.students.flat().map(({ name }) => name)) > 1 ||
     (depth === 0 && wrapper.kind === 'folder' && nodes.length > 1);
   const found = isClass

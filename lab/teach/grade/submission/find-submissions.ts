@@ -19,10 +19,6 @@ export interface ClassOptions {
   readonly share?: Share | undefined;
   /** Treat the folder as one submission, regardless of its layout. */
   readonly single?: boolean | undefined;
-  /** See `Reading`. */
-  readonly byName?: boolean;
-  readonly ignoresVersions?: boolean;
-  readonly ignoresAutolab?: boolean;
 }
 
 export interface FoundClass {
@@ -63,25 +59,15 @@ function withoutLinks(path: string): Promise<string> {
  */
 export async function readClass(directory: string, options: ClassOptions): Promise<FoundClass> {
   const out = resolve(options.out);
-  const { staging = join(out, 'unpacked'), share = whole, single = false, byName = false } = options;
-  const { folder, students, ignored, layoutNote } = await layoutOf(directory, {
-    out,
-    staging,
-    single,
-    byName,
-    ignoresAutolab: options.ignoresAutolab,
-  });
-  const roster = await readRoster(byName ? undefined : folder, students);
+  const { staging = join(out, 'unpacked'), share = whole, single = false } = options;
+  const { folder, students, ignored, layoutNote } = await layoutOf(directory, { out, staging, single });
+  const roster = await readRoster(folder, students);
   const submissions = await inParallel(
     shareOf(students, share),
     readAtOnceMax,
     async (studentEntries): Promise<ReadSubmission> => {
-      const submission = await readSubmission(studentEntries, {
-        staging,
-        byName,
-        ignoresVersions: options.ignoresVersions,
-      });
-      const owners = byName ? [] : await studentsOf(studentEntries, roster);
+      const submission = await readSubmission(studentEntries, { staging });
+      const owners = await studentsOf(studentEntries, roster);
       return owners.length === 0 ? submission : { ...submission, students: owners };
     },
   );
@@ -116,10 +102,7 @@ export async function readClass(directory: string, options: ClassOptions): Promi
     absent: roster.absent,
     layoutNote,
     lookalikes: [...new Map(alike.map((names) => [names.join('/'), names])).values()],
-    ignored: [
-      ...(byName ? ignored : explainUnused(ignored, roster)),
-      ...submissions.flatMap((submission) => submission.ignored),
-    ],
+    ignored: [...explainUnused(ignored, roster), ...submissions.flatMap((submission) => submission.ignored)],
   };
 }
 

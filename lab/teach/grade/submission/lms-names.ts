@@ -2,7 +2,6 @@
 import { isArchive, isManifest, looseKey, stemOf } from '../../../hosts/project/file-names.ts';
 import { isGoFile, raftName } from '../../sources/raft-sources.ts';
 import { sortableTime } from './brightspace-time.ts';
-import type { Reading } from './selection.ts';
 import { isNamedRaft } from './starter-files.ts';
 import type { Student } from './submission.ts';
 
@@ -50,10 +49,10 @@ const patterns: readonly (readonly [Upload['system'], RegExp])[] = [
 const uploadsMax = 6;
 const digitsMax = 20;
 
-function uploadOf(name: string, ignoresAutolab: boolean): Upload | undefined {
+function uploadOf(name: string): Upload | undefined {
   for (const [system, pattern] of patterns) {
     const groups: Partial<Record<string, string>> | undefined = pattern.exec(name)?.groups;
-    if (groups === undefined || (ignoresAutolab && system === 'Autolab')) continue;
+    if (groups === undefined) continue;
     const {
       student = '',
       user,
@@ -103,19 +102,14 @@ export function nameBeforeResubmission({ system, file }: Upload): string {
 }
 
 /** Returns the parsed upload for each name that follows the pattern of an LMS. */
-export function uploadsAmong(
-  names: readonly string[],
-  { byName = false, ignoresAutolab = byName }: Partial<Reading> = {},
-): ReadonlyMap<string, Upload> {
+export function uploadsAmong(names: readonly string[]): ReadonlyMap<string, Upload> {
   const all = names.flatMap((name) => {
-    const upload = uploadOf(name, ignoresAutolab);
-    return upload === undefined || (byName && upload.system === 'Brightspace')
-      ? []
-      : [[name, upload] as const];
+    const upload = uploadOf(name);
+    return upload === undefined ? [] : [[name, upload] as const];
   });
   const onCanvas = canvasStudents(
     all.map(([, upload]) => upload).filter(({ system }) => system === 'Canvas'),
-    byName ? nameBeforeResubmission : (upload) => looseKey(nameBeforeResubmission(upload)),
+    (upload) => looseKey(nameBeforeResubmission(upload)),
   );
   return new Map(all.filter(([, { system, student }]) => system !== 'Canvas' || onCanvas.has(student)));
 }

@@ -20,20 +20,16 @@ interface LooseFile extends GoFile, Omit<StagedFile, 'as'> {
 }
 
 /** @param files sorted newest first; only the newest version of each file that the student has changed is used */
-export async function gatherFiles(
-  files: readonly ClassEntry[],
-  { staging, byName }: Reading,
-): Promise<Gathered> {
+export async function gatherFiles(files: readonly ClassEntry[], { staging }: Reading): Promise<Gathered> {
   const staged = new Map<string, StagedFile>();
   const used = new Map<string, ClassEntry>();
   const sources: LooseFile[] = [];
   const all: LooseFile[] = [];
   for (const loose of files) all.push(await readLooseFile(loose));
-  const unchanged = all.filter(({ text }) => !byName && isHandedOut(text));
-  const isStarterFile = ({ path, text }: LooseFile): boolean =>
-    !byName && starterLanguageOf(path, text) !== undefined;
+  const unchanged = all.filter(({ text }) => isHandedOut(text));
+  const isStarterFile = ({ path, text }: LooseFile): boolean => starterLanguageOf(path, text) !== undefined;
   const replaces = (newer: LooseFile, older: LooseFile): boolean =>
-    (byName || areOrdered(newer.loose.upload, older.loose.upload)) &&
+    areOrdered(newer.loose.upload, older.loose.upload) &&
     (isStarterFile(older) ? isStarterFile(newer) : areVersions(older, newer));
   for (const file of [...all.filter((each) => !unchanged.includes(each)), ...unchanged]) {
     const { loose, directory, entry, path: uploaded } = file;

@@ -64,7 +64,7 @@ export async function readSubmission(
 ): Promise<ReadSubmission> {
   const attempts: Attempt[] = [];
   for (const entries of attemptsOf(studentEntries)) attempts.push(await readAttempt(entries, reading));
-  if (!reading.byName) attempts.sort(byRecency);
+  attempts.sort(byRecency);
   const chosen =
     attempts.find((attempt) => isDecisive(attempt) && attempt.work?.isUnchanged !== true) ??
     attempts.find(isDecisive) ??
@@ -90,7 +90,7 @@ export async function readSubmission(
   const manifest =
     'problem' in node || 'name' in node ? node : { name: stemOf(id).slice(0, nameMax), ...node };
   const selection = selectionOf(chosen, others);
-  const doubt = reading.byName ? undefined : doubtAbout(chosen, attempts);
+  const doubt = doubtAbout(chosen, attempts);
   return {
     id,
     directory,
@@ -99,7 +99,6 @@ export async function readSubmission(
     selectedFile: selectedFile && escapeControls(selectedFile),
     ignored,
     ...(selection.length > 0 && { selection }),
-    ...(!reading.byName && { byContent: true }),
     ...(doubt !== undefined && { doubt: escapeControls(doubt) }),
   };
 }

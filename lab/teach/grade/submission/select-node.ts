@@ -12,13 +12,12 @@ import { findCandidates, ownEntries, ranked, type Candidate } from '../../source
 import { studentsAmong } from './lms-names.ts';
 import { readManifest } from '../../../hosts/project/read-manifest.ts';
 import { chooseByContent } from './choose-by-content.ts';
-import { chooseByName } from './choose-by-name.ts';
 import type { Reading, SubmissionFiles } from './selection.ts';
 import { findStarterFiles, starterNode, type StarterFile } from './starter-node.ts';
 import { workIn } from './student-work.ts';
 import { submissionLimits, type ManifestProblem } from './submission.ts';
 import { unpack } from './unpack.ts';
-import { readVersions, withoutVersions } from './versions.ts';
+import { readVersions } from './versions.ts';
 
 export const missingManifest: ManifestProblem = { problem: `there is no ${manifestName} in the folder` };
 
@@ -83,7 +82,7 @@ async function inFolder(directory: string, search: Search): Promise<SubmissionFi
       cause: 'lab',
     });
   const groups = await findCandidates(directory, entries);
-  const starterFiles = search.byName ? [] : await findStarterFiles(directory, entries);
+  const starterFiles = await findStarterFiles(directory, entries);
   const lone = starterFiles
     .filter(({ isInProject }) => !isInProject)
     .map(({ entry }) => ranked('starter', entry));
@@ -92,18 +91,18 @@ async function inFolder(directory: string, search: Search): Promise<SubmissionFi
   const open = async (candidate: Candidate): Promise<SubmissionFiles> => {
     if (candidate.kind !== 'archive') {
       const node = await nodeAt(candidate, folder);
-      return search.byName ? node : { ...node, work: await workIn(node) };
+      return { ...node, work: await workIn(node) };
     }
     const inner = within(candidate.entry.path, await inArchive(directory, candidate.entry, search));
     archives.push(inner);
     return inner;
   };
-  const versionOf =
-    search.ignoresVersions === true ? withoutVersions : await readVersions(directory, entries);
-  const chosen = await (search.byName
-    ? chooseByName(groups, open)
-    : chooseByContent([...groups.flat(), ...lone], open, versionOf));
-  if (chosen !== undefined) return 'problem' in chosen ? without(chosen) : chosen;
+  const chosen = await chooseByContent(
+    [...groups.flat(), ...lone],
+    open,
+    await readVersions(directory, entries),
+  );
+  if (chosen !== undefined) return chosen;
   const [only, ...more] = archives;
   if (only !== undefined && more.length === 0) return only;
   const empty = await without(missingManifest, true);

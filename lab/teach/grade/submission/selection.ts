@@ -5,12 +5,6 @@ import type { ManifestProblem } from './submission.ts';
 export interface Reading {
   /** The folder for unpacked archives and collected loose files. */
   readonly staging: string;
-  /** Set for a class that a release up to 0.7.0 has graded. Those chose files by their names alone. */
-  readonly byName: boolean;
-  /** Set for a class in which release 0.8.0 has chosen among numbered versions. It took the first. */
-  readonly ignoresVersions?: boolean | undefined;
-  /** Set for a class in which a release up to 0.8.0 has graded each of Autolab's versions as a student. */
-  readonly ignoresAutolab?: boolean | undefined;
 }
 
 export interface SubmittedWork {
@@ -39,7 +33,7 @@ export interface SubmissionFiles {
   readonly others: readonly string[];
   /** The unselected candidates that the student may have meant instead. */
   readonly rivals?: readonly string[];
-  /** Set for a node that was chosen by content. */
+  /** Set if the folder has a node. */
   readonly work?: SubmittedWork;
   /** Whether the lab made the project from a starter's own file. */
   readonly isCompleted?: boolean;

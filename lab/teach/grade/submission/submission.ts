@@ -33,15 +33,11 @@ export const submissionRecordSchema = z.strictObject({
    * choice.
    */
   selection: z.array(z.string()).readonly().exactOptional(),
-  /** Absent in a class that was started when the lab chose files by their names alone. */
-  byContent: z.literal(true).exactOptional(),
   /** Why the student may have meant other files than the graded ones. */
   doubt: z.string().exactOptional(),
   /** Who gets the grade, if the export says so. A group has several students. */
   students: z.array(studentSchema).readonly().exactOptional(),
-  /**
-   * The submission's folder on the machine that graded it, for replay commands. Earlier releases stored none.
-   */
+  /** The submission's folder on the machine that graded it, for replay commands. */
   directory: z.string().optional(),
 });
 export type SubmissionRecord = z.infer<typeof submissionRecordSchema>;

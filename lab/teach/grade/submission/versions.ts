@@ -15,8 +15,6 @@ export interface Version {
 
 export type VersionOf = (path: string) => Version;
 
-export const withoutVersions: VersionOf = () => ({ number: 0, isInactive: false });
-
 const versionName = /(?:^|(?:^|[-_. ])(?:v|version|attempt|submission)[-_ ]?)(\d{1,4})$/i;
 /** Submitty keeps this file beside the folders 1, 2 and so on. */
 const settingsName = 'user_assignment_settings.json';

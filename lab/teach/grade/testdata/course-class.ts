@@ -1,27 +1,19 @@
 /** Test fixtures: a rubric for course code, and submissions whose grades are in doubt. */
 import type { Decision } from '../review/decision.ts';
 import { reviewedGrade, type ReviewedGrade } from '../review/reviewed-grade.ts';
-import type { Part, Rubric } from '../rubric/rubric.ts';
 import type { JobCheck, JobOutcome } from '../work/job-outcome.ts';
-import { examined, pass, planItem, progress, smallRubric, submission } from './small-class.ts';
+import { examined, pass, planItem, progress, rubricOfItems, submission } from './small-class.ts';
 
 const caseNames = ['first', 'second', 'third', 'fourth'];
-const part = (name: string, ...items: Part['items']): Part => ({
-  name,
-  says: 'Works.',
-  needs: [],
-  judgedBy: [],
-  items,
-});
-const installs = { name: 'installs', points: 6, says: 'Installs.', needs: [], questions: caseNames };
+const about = { says: 'Works.', needs: [], judgedBy: [] };
+const installs = { name: 'installs', points: 6, says: 'Installs.', needs: [], cases: caseNames };
 
-export const rubric: Rubric = {
-  ...smallRubric,
-  parts: [
-    part('3a', planItem('elects', 4, [1])),
-    part('3d', { kind: 'rules', ...installs, otherwise: planItem('installs', 6, [1]) }),
-  ],
-};
+const { points: _, ...otherwise } = planItem('installs', 6, [1]);
+
+export const rubric = rubricOfItems([
+  { name: '3a', ...about, items: [planItem('elects', 4, [1])] },
+  { name: '3d', ...about, items: [{ kind: 'rules', ...installs, otherwise }] },
+]);
 export const digest = '0012345678901e23';
 export const student = { ...submission({ course: 'src/raft' }, '007'), digest };
 

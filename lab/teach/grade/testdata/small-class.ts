@@ -1,11 +1,12 @@
 /** Test fixtures: a rubric with three parts, and submissions with chosen job outcomes. */
 import type { Manifest } from '../../../formats/manifest.ts';
+import { withPartPerItem } from '../../../formats/migrate/rubric-without-caps.ts';
 import { jobAttemptsMax } from '../../../support/overload.ts';
 import { withoutDiskFaults } from '../../../support/check-outcome.ts';
 import { generatePlan } from '../../../formats/plan/generate/generate-plan.ts';
 import type { SubmissionProgress, JobProgress } from '../work/job.ts';
 import { noEvidence, type JobCheck, type JobOutcome } from '../work/job-outcome.ts';
-import type { Rubric } from '../rubric/rubric.ts';
+import type { Item, Part, Rubric } from '../rubric/rubric.ts';
 import { reviewedGrade, type ReviewedGrade } from '../review/reviewed-grade.ts';
 import type { Submission } from '../submission/submission.ts';
 
@@ -17,37 +18,43 @@ export const planItem = (
   needs: readonly string[] = [],
 ) => ({ kind: 'plan', name, points, says: `Does ${name}.`, needs, plan, seeds }) as const;
 
-export const smallRubric: Rubric = {
-  title: 'Small <class>',
-  digest: 'rubric',
-  buildSeconds: 300,
-  parts: [
-    {
-      name: 'contract',
-      says: 'Responds.',
-      needs: [],
-      judgedBy: [],
-      items: [
-        { kind: 'contract', name: 'starts', points: 1, says: 'Starts.', sections: ['readiness', 'status'] },
-        { kind: 'contract', name: 'rest', points: 2, says: 'Refuses.', sections: ['errors'] },
-      ],
-    },
-    {
-      name: 'reads',
-      says: 'Reads.',
-      needs: [],
-      judgedBy: ['linearizable'],
-      items: [planItem('deposed', 4, [1, 2]), planItem('fresh', 2.5, [1])],
-    },
-    {
-      name: 'once',
-      says: 'Once.',
-      needs: ['idempotency'],
-      judgedBy: ['linearizable'],
-      items: [planItem('retries', 3, [1], ['idempotency'])],
-    },
-  ],
-};
+type ScoredItem = Item & { readonly points: number };
+
+/** Returns a rubric in which each item has its own score, and loses all of it with a failure. */
+export function rubricOfItems(
+  parts: readonly (Omit<Part, 'points' | 'items'> & { readonly items: readonly ScoredItem[] })[],
+): Rubric {
+  const loaded = parts.map((part) => ({ ...part, items: part.items.map(({ points: _, ...item }) => item) }));
+  const { notice: _, ...migrated } = withPartPerItem({ parts }, loaded);
+  return { title: 'Small <class>', digest: 'rubric', buildSeconds: 300, ...migrated };
+}
+
+export const smallRubric = rubricOfItems([
+  {
+    name: 'contract',
+    says: 'Responds.',
+    needs: [],
+    judgedBy: [],
+    items: [
+      { kind: 'contract', name: 'starts', points: 1, says: 'Starts.', sections: ['readiness', 'status'] },
+      { kind: 'contract', name: 'rest', points: 2, says: 'Refuses.', sections: ['errors'] },
+    ],
+  },
+  {
+    name: 'reads',
+    says: 'Reads.',
+    needs: [],
+    judgedBy: ['linearizable'],
+    items: [planItem('deposed', 4, [1, 2]), planItem('fresh', 2.5, [1])],
+  },
+  {
+    name: 'once',
+    says: 'Once.',
+    needs: ['idempotency'],
+    judgedBy: ['linearizable'],
+    items: [planItem('retries', 3, [1], ['idempotency'])],
+  },
+]);
 
 export function submission(
   manifest: Partial<Manifest> | { readonly problem: string } = {},
@@ -77,11 +84,6 @@ export const fail: JobOutcome = {
   remarks: [{ property: 'budget', summary: 'Sent too much.', details: [] }],
   run: 'submissions/ada/runs/reads-deposed-1',
   replay: 'raft-lab replay submissions/ada/runs/reads-deposed-1',
-  smallTest: {
-    steps: ['The others elect n2.', 'A client reads <x> at n1.'],
-    seen: 'n1 = 4',
-    again: 'raft-lab replay small.json',
-  },
 };
 export const undecided = (cause: 'lab' | 'node'): JobOutcome => ({
   verdict: 'undecided',

@@ -11,8 +11,8 @@ import { verdictToJson } from '../../../stages/stage-reports.ts';
 import { buildVirtualTestbed } from '../../../prepare/build-testbed.ts';
 import { verifyStages } from '../../../stages/verify.ts';
 import { edited, writeSolution } from '../../tutorial/testing/solution.ts';
-import { runCounterexampleJob } from './counterexample-job.ts';
-import { runRulesJob } from './rules-job.ts';
+import { gradeScenarios } from './run-task.ts';
+import { gradedCases } from '../testdata/graded-cases.ts';
 
 const root = await mkdtemp(join(tmpdir(), 'raft-lab-views-'));
 afterAll(() => rm(root, { recursive: true, force: true }));
@@ -43,21 +43,24 @@ test.each([
 
 test('a graded test case, whose key messages are tied to their events', async () => {
   const { testbed, context } = await starter('1.1');
-  const request = { questions: ['one-vote'], steps: { 'one-vote': '1.2' }, features: ['rpc' as const] };
-  const { outcome } = await runRulesJob(testbed, context, request);
-  const [{ view = '', diagnosis } = {}] = outcome.checks;
+  const request = { cases: ['one-vote'], steps: { 'one-vote': '1.2' }, features: ['rpc' as const] };
+  const checks = await gradedCases(testbed, context, request);
+  const [{ view = '', diagnosis } = {}] = checks;
   expect(diagnosis?.excerpt).toContainEqual(expect.stringMatching(/^> /));
   const { captions, recording } = await viewAt(context.out, view);
   const { event = -1 } = captions.find(({ mark }) => mark === 'violation') ?? {};
   expect(recording?.events[event]?.outputs).toMatchObject([{ peer: 'n3', message: { voteGranted: true } }]);
-  expect(JSON.stringify(outcome)).not.toContain('"recording"');
+  expect(JSON.stringify(checks)).not.toContain('"recording"');
 });
 
 test('a graded counterexample', async () => {
   const { testbed, context } = await starter('3.4', (source) =>
     source.replaceAll('this.journal.flush();', ''),
   );
-  const outcome = await runCounterexampleJob(testbed, context, ['persistence/power-cut']);
+  const outcome = await gradeScenarios(testbed, context, {
+    kind: 'counterexamples',
+    tests: ['persistence/power-cut'],
+  });
   const [{ view = '' } = {}] = 'checks' in outcome ? outcome.checks : [];
   expect((await viewAt(context.out, view)).recording?.mark).toBeDefined();
   expect(JSON.stringify(outcome)).not.toContain('"recording"');

@@ -4,12 +4,11 @@ import { severities, worstFirst, type Severity } from '../../../check/rules/impa
 import { failureSchema } from '../../../conformance/api/doctor.ts';
 import { manifestSchema } from '../../../formats/manifest.ts';
 import type { Row } from '../../../results/report/failure-screen.ts';
-import { reproducerInfo } from '../../../results/report/run-info.ts';
 import { topics } from '../../../scenario/topics.ts';
 import type { Simulator } from '../../../sim/simulator/simulator.ts';
 import { layers } from '../../../sim/counterexamples/layer.ts';
 
-/** What a failure shows about the node's bug. Missing in the journals of earlier releases. */
+/** What a failure shows about the node's bug. */
 const diagnosisSchema = z.strictObject({
   /** The Raft rule under which the failure is filed, which decides its severity and its part. */
   rule: z.string().optional(),
@@ -36,7 +35,7 @@ const findingSchema = z.strictObject({
   /** The name of the violated property or the failed check. */
   property: z.string(),
   summary: z.string(),
-  /** The violation that the run shows, and its evidence. Earlier releases also stored an inferred one. */
+  /** The violation that the run shows, and its evidence. */
   why: z.string().optional(),
   /** Operations with their times, or a node's output. */
   details: z.array(z.string()),
@@ -69,10 +68,7 @@ const skipSchema = z.strictObject({
 });
 export type JobSkip = z.infer<typeof skipSchema>;
 
-/**
- * Counts of what a check examined, like the type `Examined` in `check-outcome.ts`. Missing in the journals of
- * earlier releases.
- */
+/** Counts of what a check examined, like the type `Examined` in `check-outcome.ts`. */
 const examinedSchema = z.record(z.string(), z.number()).readonly().optional();
 
 const checkSchema = z.strictObject({
@@ -160,18 +156,12 @@ const evidence = {
   run: z.string().optional(),
   /** The command that replays the run. */
   replay: z.string().optional(),
-  /** The minimal single-node reproducer of the failure. */
-  smallTest: reproducerInfo.strict().optional(),
   /** Why the lab's bridge could not run a student's raft.go, if that ended the job. */
   bridgeFailure: z.string().optional(),
   /** Set by the build of a raft.go that lacks even the skeleton's empty method `Snapshot`. */
   predatesSnapshots: z.literal(true).optional(),
   /** Set by the build of a starter inside the lab's plumbing. The fields are those of `StarterProject`. */
   plumbing: z.strictObject({ manifest: manifestSchema, edited: z.array(z.string()).readonly() }).optional(),
-  /** The version that ran a Python starter, such as 3.10. Only in the journals of earlier releases. */
-  python: z.string().optional(),
-  /** The error that stopped the search for a reproducer. */
-  reproducerError: z.string().optional(),
   /** For a passed run: counts of what the graded checks examined, such as operations. */
   examined: examinedSchema,
   /** For a passed run: the properties that could not be checked, each with the reason and the remedy. */

@@ -1,9 +1,9 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { journalKey, keyForJournal } from './journal-key.ts';
-import { signLines } from './signed-lines.ts';
+import { openSignedLines } from './signed-lines.ts';
 
 let folder: string;
 beforeEach(async () => (folder = await mkdtemp(join(tmpdir(), 'raft-lab-journal-key-'))));
@@ -19,7 +19,8 @@ test.each([
 ])('under sudo, a journal that %s gets the expected key', async (_, signer, expected) => {
   await journalKey(stateOf('teacher'));
   const path = join(folder, 'journal.jsonl');
-  await writeFile(path, signLines(['{"a":1}'], await journalKey(stateOf(signer))));
+  await using file = await openSignedLines(path, await journalKey(stateOf(signer)));
+  await file.append('{"a":1}');
   const key = await keyForJournal(path, { ...stateOf('root'), SUDO_USER: 'teacher' }, homeOf);
   expect(key).toEqual(await journalKey(stateOf(expected)));
   expect(await keyForJournal(path, stateOf('root'), homeOf)).toEqual(await journalKey(stateOf('root')));

@@ -1,27 +1,35 @@
-/** The schemas of the journal's lines. A line records either what is being graded, or a finished job. */
+/** The schemas of the journal's lines. A line records what is being graded, a finished job, or the grades. */
 import * as z from 'zod';
-import type { StoredApiFailure } from '../../../conformance/api/doctor.ts';
+import { recordedGradeSchema } from '../../../formats/recorded-grade.ts';
 import { countOf } from '../../../support/count-of.ts';
 import { usage } from '../../../support/lab-error.ts';
+import { labDigest, labVersion } from '../../../support/lab-version.ts';
 import { outcomeSchema } from './job-outcome.ts';
 import { clocks } from './task.ts';
 import { rubricSchema } from '../rubric/rubric.ts';
 import { submissionRecordSchema } from '../submission/submission.ts';
 import { decisionRecordSchema } from '../review/decision.ts';
 
-/** The release of the lab and the digest of its code. Releases up to 0.10.0 recorded none. */
-const versionSchema = z.string().optional();
+let version: string | undefined;
+
+/** Returns the release of the lab and the digest of its code. */
+export const ownVersion = (): string => (version ??= `${labVersion()}+${labDigest()}`);
 
 export function describeVersion(lab: string | undefined): string {
   return lab === undefined ? 'an earlier version of the lab' : `version ${lab} of the lab`;
 }
 
-export const jobLineSchema = z.strictObject({
+/** What every version can read of a job. */
+const anyJobSchema = z.object({
   submission: z.string(),
   digest: z.string(),
-  cluster: z.string(),
-  lab: versionSchema,
+  lab: z.string().optional(),
   job: z.string(),
+});
+
+const jobLineSchema = z.strictObject({
+  ...anyJobSchema.shape,
+  cluster: z.string(),
   /**
    * A digest of the job's definition. `job` alone does not identify the job, because another rubric can use
    * the same name for a different plan.
@@ -34,65 +42,107 @@ export const jobLineSchema = z.strictObject({
 });
 export type JobLine = z.infer<typeof jobLineSchema>;
 
+const settings = {
+  cluster: z.enum(['docker', 'process']),
+  lab: z.string().optional(),
+  /** The time in which students' raft.go files and starters are graded. */
+  clock: z.enum(clocks).optional(),
+  decisions: z.array(decisionRecordSchema).readonly().optional(),
+};
+
+/** What every version can read of a class: the instructor's choices. */
+export const classOutlineSchema = z.object({
+  ...settings,
+  rubric: z.object({
+    title: z.string(),
+    service: z.string().optional(),
+    skeleton: z.string().optional(),
+    parts: z.array(
+      z.object({ name: z.string(), items: z.array(z.object({ waived: z.array(z.string()).optional() })) }),
+    ),
+  }),
+});
+export type ClassOutline = z.infer<typeof classOutlineSchema>;
+
 /**
  * What is being graded: the cluster kind, the rubric and the submissions. This is enough to render the HTML
  * pages without the submitted files or the rubric file.
  */
 const gradedClassSchema = z.strictObject({
-  cluster: z.enum(['docker', 'process']),
-  /** Only this version's results count. */
-  lab: versionSchema,
-  /** The time in which students' raft.go files are graded. Earlier releases always used real time. */
-  clock: z.enum(clocks).optional(),
+  ...settings,
   rubric: rubricSchema,
   submissions: z.array(submissionRecordSchema).readonly(),
-  decisions: z.array(decisionRecordSchema).readonly().optional(),
 });
-export type GradedClass = z.infer<typeof gradedClassSchema>;
+export type GradedClass = Omit<z.infer<typeof gradedClassSchema>, 'lab'>;
 
-export const classLineSchema = z.strictObject({ class: gradedClassSchema });
-const jobNameSchema = z.object({ submission: z.string(), job: z.string() });
-/** The next grading records such a class again from its inputs. */
-const undecidedClassSchema = z.object({ class: z.object({ decisions: z.never().optional() }) });
+/** Ends a grading. It is all that another version needs to show the class. */
+const gradesLineSchema = z.object({ class: classOutlineSchema, grades: z.array(recordedGradeSchema) });
+export type GradesLine = z.infer<typeof gradesLineSchema>;
 
-/**
- * Parses the journal. Each line records either a finished job or a class, that is, a rubric and the
- * submissions being graded. Returns the jobs, the latest class, and the rubrics of all classes. Journals of
- * earlier releases record no class. `unreadable` describes the lines that fail their schema.
- * @throws LabError `usage` if such a line may hold the instructor's decisions
- */
-export function contentOf(lines: readonly string[], path = 'the grading record') {
-  const jobs: JobLine[] = [];
-  const unreadable: string[] = [];
-  const classes: GradedClass[] = [];
-  for (const line of lines) {
-    const data: unknown = JSON.parse(line);
-    const name = jobNameSchema.safeParse(data).data;
-    if (name !== undefined) {
-      const { data: job, error } = jobLineSchema.safeParse(data);
-      if (error === undefined) jobs.push(withFailures(job));
-      else unreadable.push(`the job ${name.job} of ${name.submission} (${firstIssueOf(error)})`);
-      continue;
-    }
-    const { data: parsed, error } = classLineSchema.safeParse(data);
-    if (error !== undefined && undecidedClassSchema.safeParse(data).success) {
-      unreadable.push(`the description of the class (${firstIssueOf(error)})`);
-      continue;
-    }
-    if (error !== undefined)
-      throw usage(
-        `This version of the lab cannot read a signed line of ${path} (${firstIssueOf(error)}). Use the version that wrote it, or choose a new --out.`,
-      );
-    const gradedClass = parsed.class;
-    // Validation reorders the fields of a compiled scenario, but a job's digest covers them as they were written.
-    const { rubric } = line.includes('"actions":[') ? (data as { class: GradedClass }).class : gradedClass;
-    classes.push({ ...gradedClass, rubric });
-  }
-  return { gradedClass: classes.at(-1), rubrics: classes.map(({ rubric }) => rubric), jobs, unreadable };
+const anyLineSchema = z.object({
+  class: z.looseObject({ decisions: z.unknown().optional() }).optional(),
+  grades: z.unknown().optional(),
+});
+
+export interface JournalContent {
+  /** The latest class, whichever version graded it, and the line from which that was read. */
+  outline?: ClassOutline;
+  storedClass?: unknown;
+  /** The latest class of this version. */
+  gradedClass?: GradedClass;
+  /** Set unless grading has gone on since they were recorded. */
+  grades?: GradesLine;
+  /** The jobs of this version, and what can be read of the others. */
+  readonly jobs: JobLine[];
+  readonly otherJobs: z.infer<typeof anyJobSchema>[];
+  /** Describes the lines that fail their schema. */
+  readonly unreadable: string[];
 }
 
-function firstIssueOf({ issues: [issue] }: z.ZodError): string {
-  return [issue?.path.join('.'), issue?.message].filter(Boolean).join(': ');
+/** @throws LabError `usage` if a line that fails its schema may hold the instructor's decisions */
+export function contentOf(lines: readonly string[], path = 'the grading record'): JournalContent {
+  const content: JournalContent = { jobs: [], otherJobs: [], unreadable: [] };
+  for (const line of lines) {
+    delete content.grades;
+    const data: unknown = JSON.parse(line);
+    const { class: stored, grades } = anyLineSchema.safeParse(data).data ?? {};
+    const error = stored === undefined ? addJob(content, data) : addClass(content, stored, grades);
+    if (error === undefined) continue;
+    const issue = [error.issues[0]?.path.join('.'), error.issues[0]?.message].filter(Boolean).join(': ');
+    if (stored?.decisions !== undefined)
+      throw usage(
+        `This version of the lab cannot read a signed line of ${path} (${issue}). Use the version that wrote it, or choose a new --out.`,
+      );
+    const job = anyJobSchema.safeParse(data).data;
+    const what =
+      job === undefined ? 'the description of the class' : `the job ${job.job} of ${job.submission}`;
+    content.unreadable.push(`${what} (${issue})`);
+  }
+  return content;
+}
+
+function addJob(content: JournalContent, data: unknown): z.ZodError | undefined {
+  const any = anyJobSchema.safeParse(data);
+  if (!any.success) return any.error;
+  if (any.data.lab !== ownVersion()) return void content.otherJobs.push(any.data);
+  const own = jobLineSchema.safeParse(data);
+  return own.success ? void content.jobs.push(own.data) : own.error;
+}
+
+function addClass(content: JournalContent, stored: unknown, grades: unknown): z.ZodError | undefined {
+  const outline = classOutlineSchema.safeParse(stored);
+  if (!outline.success) return outline.error;
+  if (grades !== undefined) {
+    const line = gradesLineSchema.safeParse({ class: stored, grades });
+    if (!line.success) return line.error;
+    content.grades = line.data;
+  } else if (outline.data.lab === ownVersion()) {
+    const own = gradedClassSchema.safeParse(stored);
+    if (!own.success) return own.error;
+    content.gradedClass = own.data;
+  }
+  Object.assign(content, { outline: outline.data, storedClass: stored });
+  return undefined;
 }
 
 /** Returns a sentence for each kind of line in the journal at `path` that does not count, although it may be this user's. */
@@ -112,32 +162,4 @@ export function describeLostLines(
     sentences.push(`The last line of ${path} is incomplete, and does not count. ${loss}`);
   }
   return sentences;
-}
-
-/**
- * Earlier releases stored a failed check of the stage `api` only as terminal text. This function parses
- * that text into the structured `failure` field.
- */
-function withFailures(line: JobLine): JobLine {
-  if (line.outcome.verdict !== 'examined') return line;
-  const checks = line.outcome.checks.map((check) => {
-    const failure = check.failure ?? failureIn(check.text);
-    return failure === undefined ? check : { ...check, failure };
-  });
-  return { ...line, outcome: { ...line.outcome, checks } };
-}
-
-const releasedReport =
-  /^FAIL .*?\n {15}(.*?)\n {5}expected {2}(.*?)\n {5}seen {6}(.*?)(\n {7}asked {3}.*?)?\n {5}hint {6}(.*?)(?:\n {5}output {4}(.*))?$/s;
-const releasedCall = /\n {7}asked {3}(.*?)\n {15}→ (.*?)(?=\n {7}asked {3}|$)/gs;
-
-function failureIn(text: string): StoredApiFailure | undefined {
-  const [, link, expected = '', seen = '', callsText = '', hint = '', output] =
-    releasedReport.exec(text) ?? [];
-  if (link === undefined) return undefined;
-  const calls = [...callsText.matchAll(releasedCall)].map(([, request = '', outcome = '']) => ({
-    request,
-    outcome,
-  }));
-  return { link, expected, seen, calls, hint, output: output?.split(/\n {15}/) };
 }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { examined, fail, pass, smallRubric, submission, undecided } from '../testdata/small-class.ts';
 import { journalKey } from './journal-key.ts';
+import { ownVersion } from './journal-lines.ts';
 import { Journal } from './journal.ts';
 import { openSignedLines } from './signed-lines.ts';
 
@@ -133,12 +134,18 @@ describe('a signed line that this version cannot read', () => {
   }
 
   test('is reported if it records a job, which then has no result', async () => {
-    await appendSigned({ submission: 'ada', job: 'a', outcome: { verdict: 'splendid' } });
+    await appendSigned({
+      submission: 'ada',
+      digest: 'digest',
+      lab: ownVersion(),
+      job: 'a',
+      outcome: { verdict: 'splendid' },
+    });
     expect((await reopened()).of()).not.toHaveProperty('a');
     expect(printed).toEqual([expect.stringMatching(/journal\.jsonl.* a of ada/)]);
   });
 
-  const curved = { cluster: 'process', rubric: smallRubric, submissions: [], curve: 2 };
+  const curved = { lab: ownVersion(), cluster: 'process', rubric: smallRubric, submissions: [], curve: 2 };
 
   test('is reported if it records a class', async () => {
     await appendSigned({ class: curved });

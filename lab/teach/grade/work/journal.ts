@@ -3,99 +3,86 @@
  * its outcome counts, so a grader that was killed can resume from the journal. Grades are computed from these
  * lines, so only lines signed with this user's key are accepted.
  */
+import { apiChecksOf } from '../rubric/api-checks.ts';
 import { isDeepStrictEqual } from 'node:util';
 import { hash } from 'node:crypto';
 import { realpath } from 'node:fs/promises';
 import { join } from 'node:path';
-import { contractSections } from '../../../conformance/api/catalogue.ts';
 import { LabError, writeError } from '../../../support/lab-error.ts';
 import { lockName } from '../../../support/lock-name.ts';
-import { counterexampleNames, hasEpisodes } from '../rubric/counterexample-names.ts';
+import { hasEpisodes } from '../rubric/counterexample-names.ts';
 import { requireGradingSystem } from './require-grading-system.ts';
 import { hideGrades, journalName, openGradesFolder } from './grades-folder.ts';
 import { keyForJournal } from './journal-key.ts';
-import { contentOf, describeLostLines, type GradedClass, type JobLine } from './journal-lines.ts';
+import {
+  classOutlineSchema,
+  contentOf,
+  describeLostLines,
+  ownVersion,
+  type GradedClass,
+  type GradesLine,
+  type JobLine,
+} from './journal-lines.ts';
+import { recordOf } from '../review/recorded-grade.ts';
+import type { ReviewedGrade } from '../review/reviewed-grade.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 import { openSignedLines, type SignedLines } from './signed-lines.ts';
 import { progressAfter } from './attempts.ts';
-import { jobKey, searchJobs, type SubmissionProgress, type Job } from './job.ts';
+import { runKey, searchKey, type SubmissionProgress } from './job.ts';
 import type { JobOutcome } from './job-outcome.ts';
-import { importUnsigned } from './unsigned-journal.ts';
 import type { TaskResult } from './worker-pool.ts';
-import { formerDigest } from '../rubric/former-digest.ts';
-import { caseNamesOf, waiversOf, type Rubric } from '../rubric/rubric.ts';
+import { caseNamesOf, type Rubric } from '../rubric/rubric.ts';
 
 export { journalName };
 
 /** The current grading settings. A journal line counts only if it was recorded with the same settings. */
 export interface Circumstances {
   readonly cluster: string;
-  /** The version of the lab whose results count. */
-  readonly lab?: string | undefined;
   /** A digest of the definition of each job in the rubric, by job key. */
   readonly jobs: ReadonlyMap<string, string>;
-  /**
-   * The rubric's digest as the lab's first release computed it. That release did not record a digest per job.
-   * Lines imported from its journals therefore have the rubric's digest in their `content` field.
-   */
-  readonly formerRubric?: string;
 }
 
 const digestOf = (content: unknown): string => hash('sha256', JSON.stringify(content)).slice(0, 16);
-/** A job that ran all API checks, as earlier releases always did, counts for any rubric. */
-const wholeContract = digestOf('contract');
 
 /**
  * Returns a digest of each job's definition, by job key. After a rubric change, only the jobs whose digest
  * changed are rerun. Points and descriptions are not part of these digests.
  */
-export function jobContents({
-  parts,
-  buildSeconds,
-  deductions,
-  caps,
-  skeleton,
-}: Rubric): ReadonlyMap<string, string> {
+export function jobContents({ parts, buildSeconds, skeleton }: Rubric): ReadonlyMap<string, string> {
   const contents = new Map<string, string>();
-  const add = (job: Job, content: unknown): void => void contents.set(jobKey(job), digestOf(content));
-  add({ kind: 'prepare' }, caps ? { capped: buildSeconds } : buildSeconds);
-  const selected = parts.flatMap(({ items }) =>
-    items.flatMap((item) => (item.kind === 'contract' ? (item.checks ?? item.sections) : [])),
-  );
-  const isWhole = caps === undefined && contractSections.every((section) => selected.includes(section));
-  contents.set('contract', isWhole ? wholeContract : digestOf([caps !== undefined, selected.toSorted()]));
+  const add = (job: string, ...content: unknown[]): void => void contents.set(job, digestOf(content));
+  // The features that a part or an item needs decide whether its tests run.
+  const needs = parts.map((part) => [part.needs, part.items.map((item) => item.needs)]);
+  const scenarios = parts.flatMap((part) => part.scenarios ?? []);
+  const cases = caseNamesOf({ parts });
+  const checks = parts.flatMap(({ items }) => items.flatMap(apiChecksOf)).map(({ name }) => name);
+  add('prepare', buildSeconds);
+  add('contract', checks.toSorted());
+  add('course-tests', [...new Set(parts.map(({ name }) => name))]);
   if (skeleton !== undefined)
-    add({ kind: 'skeleton-tests' }, [skeleton, parts.map(({ courseTests }) => courseTests)]);
-  for (const job of parts.flatMap(searchJobs))
-    add(job, job.kind === 'search' ? job.search : job.search.without);
-  const counterexamples = parts.flatMap((part) => counterexampleNames({ parts }, part));
-  if (counterexamples.length > 0) add({ kind: 'counterexamples' }, counterexamples);
-  contents.set('course-tests', parts.map(({ name }) => name).join());
-  const caseNames = caseNamesOf({ parts });
-  // Deductions need the diagnosis of each failure, which earlier releases did not store.
-  const cases = deductions ? { diagnosed: caseNames } : caseNames;
-  // Nor did they store which results can be waived.
-  const waivers = waiversOf({ parts }).length > 0 && { hasWaivers: true };
-  if (caseNames.length > 0) add({ kind: 'rules' }, caps ? { capped: cases, ...waivers } : cases);
-  if (parts.some(hasEpisodes)) add({ kind: 'aimed' }, [counterexamples, caseNames]);
-  for (const { name, judgedBy, items } of parts)
+    add(
+      'skeleton-tests',
+      skeleton,
+      parts.map(({ courseTests }) => courseTests),
+    );
+  if (scenarios.length > 0) add('counterexamples', scenarios);
+  if (cases.length > 0) add('rules', cases, needs);
+  if (parts.some(hasEpisodes)) add('aimed', scenarios, cases);
+  for (const { name, judgedBy, items, search } of parts) {
+    if (search !== undefined && search.seeds > 0) add(searchKey(name), search);
+    for (let seed = 1; seed <= (search?.clusterRuns ?? 0); seed += 1)
+      add(runKey(name, undefined, seed), search?.without);
     for (const item of items) {
       const planned = item.kind === 'rules' ? item.otherwise : item;
       if (planned?.kind !== 'plan') continue;
-      for (const seed of planned.seeds)
-        add({ kind: 'plan', part: name, item: item.name, plan: { ...planned.plan, seed } }, [
-          planned.plan,
-          judgedBy,
-          seed,
-          // Caps need the violated rule of each failure.
-          ...(caps ? ['capped'] : []),
-        ]);
+      for (const seed of planned.seeds) add(runKey(name, item.name, seed), planned.plan, judgedBy, seed);
     }
+  }
   return contents;
 }
 
-export function circumstancesOf({ cluster, lab, rubric }: Omit<GradedClass, 'submissions'>): Circumstances {
-  return { cluster, lab, jobs: jobContents(rubric), formerRubric: formerDigest(rubric) };
+export function circumstancesOf({ cluster, rubric }: Pick<GradedClass, 'cluster' | 'rubric'>): Circumstances {
+  return { cluster, jobs: jobContents(rubric) };
 }
 
 /**
@@ -106,7 +93,7 @@ export function circumstancesOf({ cluster, lab, rubric }: Omit<GradedClass, 'sub
 export async function openJournal(
   cleanup: AsyncDisposableStack,
   out: string,
-  gradedClass: GradedClass,
+  circumstances: Circumstances,
   logLine: (line: string) => void,
 ): Promise<Journal> {
   requireGradingSystem();
@@ -117,12 +104,10 @@ export async function openJournal(
       'store',
       `another grader is using ${out}. Wait for it to finish, or choose another folder with --out.`,
     );
-  const circumstances = circumstancesOf(gradedClass);
   const path = join(out, journalName);
   const journal = cleanup.use(
     await Journal.open({ path, key: await keyForJournal(path), circumstances, logLine }),
   );
-  // Not earlier, because the import of unsigned lines asks who could have written them.
   await hideGrades(out);
   return journal;
 }
@@ -134,7 +119,7 @@ export async function beginGrading(
   gradedClass: GradedClass,
   logLine: (line: string) => void,
 ): Promise<Journal> {
-  const journal = await openJournal(cleanup, out, gradedClass, logLine);
+  const journal = await openJournal(cleanup, out, circumstancesOf(gradedClass), logLine);
   await journal.begin(gradedClass);
   return journal;
 }
@@ -156,6 +141,8 @@ export class Journal implements AsyncDisposable {
   readonly #jobs = new Map<string, JobLine[]>();
   #writing: Promise<void> = Promise.resolve();
   #gradedClass: GradedClass | undefined;
+  /** The recorded grades, until a line follows them. */
+  #grades: GradesLine | undefined;
   #isUserWarned = false;
 
   private constructor(file: SignedLines, { path, circumstances, logLine }: JournalOptions) {
@@ -166,13 +153,13 @@ export class Journal implements AsyncDisposable {
   }
 
   static async open(options: JournalOptions): Promise<Journal> {
-    const { path, key, logLine, circumstances } = options;
-    await importUnsigned(path, key, circumstances.formerRubric, logLine);
+    const { path, key, logLine } = options;
     await using opening = new AsyncDisposableStack();
     const file = opening.use(await openSignedLines(path, key));
     const journal = new Journal(file, options);
-    const { gradedClass, jobs, unreadable } = contentOf(file.lines, path);
-    journal.#gradedClass = gradedClass;
+    const { outline, gradedClass, grades, jobs, unreadable } = contentOf(file.lines, path);
+    journal.#gradedClass = outline?.lab === ownVersion() ? gradedClass : undefined;
+    journal.#grades = grades;
     for (const line of jobs) journal.#remember(line);
     if (file.foreign > 0)
       logLine(
@@ -184,22 +171,19 @@ export class Journal implements AsyncDisposable {
   }
 
   /** Records the cluster kind, version, clock, rubric, submissions and decisions in the journal, unless they are unchanged. */
-  async begin({ cluster, lab, clock, rubric, submissions, decisions = [] }: GradedClass): Promise<void> {
-    const records = submissions.map(
-      ({ id, digest, manifest, selection, byContent, doubt, students, directory }) => ({
-        id,
-        digest,
-        manifest,
-        ...(selection === undefined ? {} : { selection }),
-        ...(byContent === undefined ? {} : { byContent }),
-        ...(doubt === undefined ? {} : { doubt }),
-        ...(students === undefined ? {} : { students }),
-        ...(directory === undefined ? {} : { directory }),
-      }),
-    );
+  async begin({ cluster, clock, rubric, submissions, decisions = [] }: GradedClass): Promise<void> {
+    const records = submissions.map(({ id, digest, manifest, selection, doubt, students, directory }) => ({
+      id,
+      digest,
+      manifest,
+      ...(selection === undefined ? {} : { selection }),
+      ...(doubt === undefined ? {} : { doubt }),
+      ...(students === undefined ? {} : { students }),
+      ...(directory === undefined ? {} : { directory }),
+    }));
     const gradedClass = {
       cluster,
-      ...(lab === undefined ? {} : { lab }),
+      lab: ownVersion(),
       ...(clock === undefined ? {} : { clock }),
       rubric,
       submissions: records,
@@ -208,6 +192,17 @@ export class Journal implements AsyncDisposable {
     if (isDeepStrictEqual(gradedClass, this.#gradedClass)) return;
     await this.#append({ class: gradedClass });
     this.#gradedClass = gradedClass;
+  }
+
+  /** Records the grades that follow from the results so far, for other versions of the lab. */
+  finish(gradedClass: GradedClass, grades: readonly ReviewedGrade[]): Promise<void> {
+    const { decisions = [], ...outline } = classOutlineSchema.parse({ ...gradedClass, lab: ownVersion() });
+    return this.recordGrades({ class: { ...outline, decisions }, grades: grades.map(recordOf) });
+  }
+
+  async recordGrades(line: GradesLine): Promise<void> {
+    if (isDeepStrictEqual(JSON.parse(JSON.stringify(line)), this.#grades)) return;
+    await this.#append(line);
   }
 
   progressOf(submission: SubmissionRecord): SubmissionProgress {
@@ -233,16 +228,12 @@ export class Journal implements AsyncDisposable {
 
   /**
    * Returns whether a journal line counts toward the grade. It must have been recorded for this version of
-   * the submission, this cluster kind, the class's version of the lab, and the current definition of the job.
+   * the submission, this cluster kind, and the current definition of the job.
    */
   counts({ id, digest }: SubmissionRecord, line: JobLine): boolean {
-    const { cluster, lab, jobs, formerRubric } = this.#circumstances;
-    const isOfRubric = [formerRubric, wholeContract].includes(line.content)
-      ? jobs.has(line.job)
-      : line.content === jobs.get(line.job);
+    const { cluster, jobs } = this.#circumstances;
     return (
-      isOfRubric &&
-      line.lab === lab &&
+      line.content === jobs.get(line.job) &&
       line.cluster === cluster &&
       line.submission === id &&
       line.digest === digest
@@ -255,10 +246,10 @@ export class Journal implements AsyncDisposable {
     outcome: JobOutcome,
     { ms, by: { worker, widening } }: Pick<TaskResult, 'ms' | 'by'>,
   ): Promise<void> {
-    const { cluster, lab, jobs } = this.#circumstances;
+    const { cluster, jobs } = this.#circumstances;
     const content = jobs.get(job);
     if (content === undefined) throw new TypeError(`${job} is not in the rubric`);
-    const about = { submission: id, digest, cluster, lab, job, content };
+    const about = { submission: id, digest, cluster, lab: ownVersion(), job, content };
     await this.add({ ...about, ms: Math.round(ms), worker, widening, outcome });
   }
 
@@ -278,7 +269,8 @@ export class Journal implements AsyncDisposable {
     this.#jobs.set(line.submission, [...this.jobsOf(line.submission), line]);
   }
 
-  #append(entry: JobLine | { readonly class: GradedClass }): Promise<void> {
+  #append(entry: JobLine | GradesLine | { readonly class: GradedClass }): Promise<void> {
+    this.#grades = undefined;
     this.#writing = this.#writing.then(async () => {
       try {
         await this.#warnIfModified();

@@ -9,10 +9,8 @@ import { FaultyCluster, type Fault } from '../../../conformance/api/testdata/fau
 import type { BuiltNode } from '../../../hosts/choose-cluster.ts';
 import { apiStage } from '../../../conformance/api/api-stage.ts';
 import { despiteOverload, type Load } from '../../../stages/overload.ts';
-import { itemStatus } from '../score/legacy/status-of-item.ts';
-import { examined, progress } from '../testdata/small-class.ts';
-import { contractOutcome } from './contract-job.ts';
-import { runRulesJob } from './rules-job.ts';
+import { contractOutcome } from './contract-outcome.ts';
+import { gradedCases } from '../testdata/graded-cases.ts';
 import { testbedOf } from '../../../stages/testbed/testbed-of.ts';
 
 const context = {
@@ -39,23 +37,13 @@ describe('a node that does not respond in the conformance tests', () => {
       throw new NodeStartError(node, 'not-ready', 'It is not ready.', '');
     },
   };
-  const item = {
-    kind: 'rules',
-    name: 'votes',
-    points: 1,
-    says: '',
-    needs: [],
-    questions: ['one-vote'],
-  } as const;
 
   test.each([
-    ['is not graded on an overloaded machine', true, 'not-graded'],
-    ['loses the points on an idle machine', false, 'lost'],
-  ])('%s', async (_, isStarved, state) => {
-    const { outcome: rules } = await runRulesJob(await testbedOf(nodeWith(silent, isStarved)), context, item);
-    expect(itemStatus('p', item, progress({ contract: examined({}, ['rpc']), rules }))).toMatchObject({
-      state,
-    });
+    ['is not blamed on an overloaded machine', true, 'lab'],
+    ['is blamed on an idle machine', false, 'earlier-failure'],
+  ])('%s', async (_, isStarved, cause) => {
+    const testbed = await testbedOf(nodeWith(silent, isStarved));
+    expect(await gradedCases(testbed, context, { cases: ['one-vote'] })).toMatchObject([{ cause }]);
   });
 });
 

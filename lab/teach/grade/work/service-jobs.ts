@@ -17,7 +17,7 @@ import { nodeSpec } from '../../../cluster/node-spec.ts';
 import { notCompiled } from '../../raftgo/not-simulated.ts';
 import { onLabRaft } from '../../raftgo/lab-raft.ts';
 import { replaceCopy } from '../submission/copy-submission.ts';
-import { runCounterexampleJob } from './counterexample-job.ts';
+import { gradeScenarios } from './run-task.ts';
 import { serviceSimulator } from '../../sim/simulator/service-simulator.ts';
 import { serviceTestbed } from '../../stages/service-testbed.ts';
 import { whyGoFailed } from '../../raftgo/go-environment.ts';
@@ -93,9 +93,9 @@ export async function testService(
         readFile(join(copy, controlErrorsFile), 'utf8').catch(() => ''),
     ),
   );
-  return runCounterexampleJob(
+  return gradeScenarios(
     testbed,
     { ...control, out: join(outputs, dirname(buildLogOf(submission.id))) },
-    tests,
+    { kind: 'counterexamples', tests },
   );
 }

@@ -50,12 +50,6 @@ export async function openSignedLines(path: string, key: Buffer) {
   };
 }
 
-/** Returns the content of a new file with these lines, signed. */
-export function signLines(lines: readonly string[], key: Buffer): string {
-  const sign = signer(key, '');
-  return lines.map(sign).join('');
-}
-
 /**
  * Returns a function that signs consecutive lines.
  * @param last the signature of the preceding line
@@ -67,34 +61,30 @@ function signer(key: Buffer, last: string): (line: string) => string {
   };
 }
 
-/** Returns the lines that precede the first signed line. That line's signature is not verified. */
-export function linesBeforeSigned(text: string): readonly string[] {
-  const lines = text.split('\n');
-  const end = lines.findIndex((line) => signed.test(line));
-  return end < 0 ? lines : lines.slice(0, end);
-}
-
 /**
  * Checks the signatures. In the result, `lines` holds the valid lines without their signatures, `foreign` is
  * the number of invalid lines, and `last` is the last valid signature. `torn` is an incomplete last line, as a
- * writer that was killed leaves it.
+ * writer that was killed leaves it. `isCutOff` is set if the valid lines are followed by invalid ones.
  */
 function verified(content: Buffer, key: Buffer) {
   const lines: string[] = [];
   let foreign = 0;
   let last = '';
+  let isCutOff = false;
   let torn: string | undefined;
   const all = content.toString().split('\n');
   for (const [at, line] of all.entries()) {
     if (line === '') continue;
     const [, opening = '', signature = ''] = signed.exec(line) ?? [];
-    if (signature !== '' && signature === signatureOf(`${opening}}`, last, key)) {
+    const isValid = signature !== '' && signature === signatureOf(`${opening}}`, last, key);
+    isCutOff = !isValid && lines.length > 0;
+    if (isValid) {
       lines.push(`${opening}}`);
       last = signature;
     } else if (at === all.length - 1) torn = line;
     else foreign += 1;
   }
-  return { lines, foreign, last, torn };
+  return { lines, foreign, last, torn, isCutOff };
 }
 
 function signatureOf(line: string, last: string, key: Buffer): string {

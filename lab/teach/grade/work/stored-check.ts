@@ -29,7 +29,7 @@ export const casesFolder = 'rules';
 export function notRun(
   testCase: TestCase,
   node: TestedNode,
-  obstacle: ConformanceEvidence['run']['obstacle'],
+  obstacle: NonNullable<ConformanceEvidence['run']['obstacle']>,
 ): JobCheck {
   if (obstacle instanceof NodeNotTestable)
     return notTried(
@@ -37,7 +37,6 @@ export function notRun(
       causeOf(obstacle.wasOverloaded, node),
       [obstacle.message, ...renderTranscript(obstacle.transcript)].join('\n'),
     );
-  if (obstacle === undefined) throw new TypeError(`${testCase.name} has no result`);
   return withoutViolation(testCase, skippedOutcome('unmapped', obstacle));
 }
 
@@ -59,8 +58,8 @@ export function storedCheck(result: TestResult, node: TestedNode): JobCheck {
     case 'failed': {
       const { rule, ownResult } = result;
       const evidence = evidenceOf(result);
-      // The node violated a different Raft rule than the one that this test case is about. Whether that costs
-      // points depends on the rubric (`checksOfItem`).
+      // The node violated a different Raft rule than the one that this test case is about. That fails it in a
+      // grade (`checksOfItem`).
       if (ownResult !== undefined) return { ...withoutViolation(testCase, ownResult), ...evidence };
       return { ...aboutOf(testCase), section: rule, outcome: 'fail', ...evidence };
     }

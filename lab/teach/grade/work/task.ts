@@ -1,15 +1,11 @@
 /** Grading tasks and their responses. They are plain data, so they can be sent to another machine. */
 import { join } from 'node:path';
 import type { ClusterKind } from '../../../cluster/cluster.ts';
-import type { Feature } from '../../../formats/plan/features.ts';
-import type { Plan } from '../../../formats/plan/plan.ts';
 import type { Skeleton } from '../../raftgo/go-test/skeleton.ts';
-import type { PartSearch } from '../rubric/rubric.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 import type { Calibration, Widening } from './calibration.ts';
 import type { Job } from './job.ts';
 import type { JobOutcome } from './job-outcome.ts';
-import type { Aim } from '../../../sim/counterexamples/aimed-search.ts';
 import type { ServiceApi } from '../../../formats/recording/source-map.ts';
 
 export type GradingCluster = Exclude<ClusterKind, 'sim'>;
@@ -35,55 +31,27 @@ interface TaskBase {
   };
 }
 
-export interface PlanTask extends TaskBase {
-  readonly kind: 'plan';
-  readonly plan: Plan;
-  /** Undefined for the stage `cluster`, which is judged as in `verify`. */
-  readonly judgedBy: readonly string[] | undefined;
-  /** The run's folder, relative to the output folder. */
+/** Where a task stores its runs. */
+interface RunFolder {
+  /** The folder, relative to the output folder. */
   readonly run: string;
-  /** The command that replays the run. */
+  /** The command that replays it. */
   readonly replay: string;
   /** The grader's copy of the submission, which a replay will use. */
   readonly replayedFrom: string;
 }
 
-export interface GradingSearchTask extends TaskBase, Pick<PlanTask, 'run' | 'replay'> {
-  readonly kind: 'search';
-  readonly search: PartSearch;
-  readonly ignoredRules: readonly string[];
-}
+type JobOf<Kind extends Job['kind']> = Extract<Job, { kind: Kind }>;
 
-export interface ChecksTask extends TaskBase {
-  /** Set if the rubric consists of checkpoints: the id of the first step that lists each check. */
-  readonly steps?: Readonly<Record<string, string>>;
-}
-
-export interface RulesTask extends ChecksTask {
-  readonly kind: 'rules';
-  readonly questions: readonly string[];
-  /** Set if no score depends on the results. What the simulator leaves open then stays open. */
-  readonly isFeedback?: true;
-  /** The features that the node lists. */
-  readonly features?: readonly Feature[];
-}
-
-export type Task =
-  /** `log` is the path of the build log, relative to the output folder. */
-  | ({ readonly kind: 'prepare'; readonly log: string } & TaskBase)
-  | ({ readonly kind: 'contract'; readonly checks: readonly string[] } & ChecksTask)
-  | RulesTask
-  | ({ readonly kind: 'aimed'; readonly aim: Aim } & TaskBase)
-  | ({ readonly kind: 'counterexamples'; readonly tests: readonly string[] } & TaskBase)
-  | ({ readonly kind: 'course-tests'; readonly pattern: string | undefined } & TaskBase)
-  | ({
-      readonly kind: 'skeleton-tests';
-      readonly skeleton: Skeleton;
-      readonly clock: GradingClock;
-      readonly tests: readonly string[];
-    } & TaskBase)
-  | PlanTask
-  | GradingSearchTask;
+/** A job, with what a worker needs to know besides. */
+export type Task = TaskBase &
+  (
+    | JobOf<'contract' | 'rules' | 'counterexamples' | 'aimed' | 'course-tests'>
+    /** `log` is the path of the build log, relative to the output folder. */
+    | (JobOf<'prepare'> & { readonly log: string })
+    | (JobOf<'skeleton-tests'> & { readonly skeleton: Skeleton; readonly clock: GradingClock })
+    | (JobOf<'plan' | 'search'> & RunFolder)
+  );
 
 /** Returns whether a task starts from the submitted files. All others need the built copy. */
 export function readsSource({ kind }: Pick<Task | Job, 'kind'>): boolean {

@@ -111,6 +111,6 @@ function limitOf(request: WorkerRequest): number {
   if (task.kind === 'counterexamples') return (1 + task.tests.length) * backstopMs;
   if (task.kind === 'aimed') return (1 + task.aim.rules.length) * backstopMs;
   if (task.kind === 'search') return (1 + task.search.seeds) * backstopMs;
-  if (task.kind === 'rules') return widening.factor * (backstopMs + task.questions.length * caseBackstopMs);
+  if (task.kind === 'rules') return widening.factor * (backstopMs + task.cases.length * caseBackstopMs);
   return task.plan.durationMs + widening.factor * backstopMs;
 }
