@@ -12,7 +12,14 @@ import { runGo } from './go-tool.ts';
  * replacements are in the temporary folder, and are reused by later builds.
  * @throws LabError `environment`
  */
-export async function goCaches(): Promise<Readonly<Record<string, string>>> {
+export async function goCaches(): Promise<Variables> {
+  return (await findCaches()).replacements;
+}
+
+type Variables = Readonly<Record<string, string>>;
+
+/** Returns the caches to use, and the variables that replace those of Go's that are unusable. */
+async function findCaches(): Promise<{ build: string; modules: string; replacements: Variables }> {
   const { code, stdout, stderr } = await runGo(['env', 'GOCACHE', 'GOMODCACHE', 'GOPATH'], { cwd: '/' });
   if (code !== 0) throw new LabError('environment', describeEnvironmentProblem(stderr));
   const [build = '', modules = '', path = ''] = stdout.split('\n');
@@ -23,12 +30,13 @@ export async function goCaches(): Promise<Readonly<Record<string, string>>> {
     GOPATH: path !== '',
   };
   const unusable = Object.entries(isUsable).flatMap(([name, is]) => (is ? [] : [name]));
-  if (unusable.length === 0) return {};
+  if (unusable.length === 0) return { build, modules, replacements: {} };
   const folder = await ownTemporaryFolder(`raft-lab-go-${process.getuid?.()}`).catch((cause: unknown) => {
     const message = `Go needs a writable HOME, or ${unusable.join(' and ')}. A temporary folder could not be created instead: ${messageOf(cause)}`;
     throw new LabError('environment', message, { cause });
   });
-  return Object.fromEntries(unusable.map((name) => [name, join(folder, name.toLowerCase())]));
+  const replacements = Object.fromEntries(unusable.map((name) => [name, join(folder, name.toLowerCase())]));
+  return { build: replacements.GOCACHE ?? build, modules: replacements.GOMODCACHE ?? modules, replacements };
 }
 
 /**
@@ -39,8 +47,7 @@ export async function goCaches(): Promise<Readonly<Record<string, string>>> {
 export async function withGoCaches(sandbox: Sandbox): Promise<Sandbox> {
   // Root's caches are closed to a sandbox user.
   if (sandbox.user !== undefined) return sandbox;
-  const { stdout } = await runGo(['env', 'GOCACHE', 'GOMODCACHE'], { cwd: '/', env: await goCaches() });
-  const [build = '', modules = ''] = stdout.split('\n');
+  const { build, modules } = await findCaches();
   // The copy is the home folder, from which Go would take flags such as -toolexec.
   const variables = {
     GOCACHE: build,
