@@ -84,6 +84,7 @@ async function resultsOf(args: readonly string[]): Promise<unknown> {
   return { ...(JSON.parse(stdout) as object), exitCode };
 }
 
+const api = { name: 'api', outcome: 'passed' };
 const contract = { name: 'contract', outcome: 'passed' };
 const serving = { name: 'serving', items: { quiet: 'passed' } };
 const snapshots = { name: 'snapshots', outcome: 'skipped' };
@@ -91,7 +92,7 @@ const snapshots = { name: 'snapshots', outcome: 'skipped' };
 test('stops at the missing leader election of the starter', async () => {
   expect(await resultsOf(['--cmd', `${process.execPath} ${starter}`, '--rubric', 'default'])).toMatchObject({
     exitCode: 1,
-    stages: [{ name: 'contract', failed: 'one-leader', items: { starts: 'failed' } }],
+    stages: [{ name: 'api', failed: 'one-leader' }],
   });
 });
 
@@ -100,20 +101,20 @@ test('passes correct items, skips unsupported features, stops at the first failu
   const report = ['report', expect.stringMatching(/^store\/.*-consensus-majority\/report\.html$/)];
   expect(await resultsOf(small)).toMatchObject({
     exitCode: 1,
-    stages: [contract, serving, snapshots, consensus],
+    stages: [api, contract, serving, snapshots, consensus],
     failure: { links: expect.arrayContaining([report]) },
   });
-  expect(await resultsOf(small)).toMatchObject({ exitCode: 1, stages: [contract, snapshots, consensus] });
+  expect(await resultsOf(small)).toMatchObject({ exitCode: 1, stages: [api, snapshots, consensus] });
 });
 
 test('--part runs only that part, and a skipped part does not pass', async () => {
   expect(await resultsOf([...small, '--part', 'serving'])).toMatchObject({
     exitCode: 0,
-    stages: [contract, serving],
+    stages: [api, serving],
   });
   expect(await resultsOf([...small, '--part', 'snapshots'])).toMatchObject({
     exitCode: 3,
-    stages: [contract, snapshots],
+    stages: [api, snapshots],
   });
 });
 

@@ -99,7 +99,9 @@ const stubs = {
     gradedTestbed: (_cleanup: unknown, { spec }: BuiltNode) => Promise.resolve(stubTestbed(spec, true)),
     notSimulable: String,
   },
-  'cli/show-stages.ts': { showStages: (_subject: unknown, groups: StageGroups, context: StageContext) => runStages(groups, context) },
+  'cli/show-stages.ts': {
+    showStages: (_subject: unknown, groups: StageGroups, context: StageContext) => runStages(groups, context),
+  },
 };
 for (const [path, stub] of Object.entries(stubs)) jest.unstable_mockModule(`../../${path}`, () => stub);
 
