@@ -5,7 +5,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { NodeSpec } from '../cluster/node-spec.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
-import { simulatedRunStage, type SimulatedRunOptions, type Simulation } from '../sim/stages/simulated-run.ts';
+import { simulatedRunStage, type SimulatedRunOptions } from '../sim/stages/simulated-run.ts';
 import { requireHistoryFits } from '../stages/history-fits.ts';
 import type { StageContext } from '../stages/stage.ts';
 import { buildVirtualTestbed } from '../prepare/build-testbed.ts';
@@ -14,7 +14,6 @@ import { interruptSignal } from './interrupt.ts';
 import { logLine } from './log-line.ts';
 import { printRun } from './report.ts';
 import { fileStore } from '../sim/stages/file-store.ts';
-import type { Testbed } from '../stages/testbed/testbed.ts';
 
 type ReportOptions = SimulatedRunOptions & { readonly json: boolean };
 
@@ -27,16 +26,20 @@ const onProgress = (text: string): void => logLine(text, 'progress');
 export async function replaySimulatedRun(
   run: Plan | string,
   spec: NodeSpec,
-  { out, expected, ...options }: ReportOptions & Pick<StageContext, 'out' | 'expected'>,
+  { out, expected, json, ...options }: ReportOptions & Pick<StageContext, 'out' | 'expected'>,
 ): Promise<number> {
   const plan = typeof run === 'string' ? await readPlanAsWritten(join(run, 'plan.json')) : run;
   using interrupt = interruptSignal('stopping');
   const { signal } = interrupt;
-  const simulation = await buildVirtualTestbed(spec, { logLine, signal });
-  return await reportSimulatedRun(simulation, { out, expected, signal, logLine }, plan, {
-    ...options,
-    keepsPlan: true,
-  });
+  const { node, simulator } = await buildVirtualTestbed(spec, { logLine, signal });
+  requireHistoryFits(plan);
+  const stage = await simulatedRunStage(
+    { simulator, store: fileStore(node) },
+    { out, expected, signal, logLine, onProgress },
+    plan,
+    { ...options, keepsPlan: true, onDigest: logLine },
+  );
+  return printRun(stage, { json, expected });
 }
 
 /** Keeps the order of the fields, which validation changes. The history quotes them, and the digest covers its text. */
@@ -44,24 +47,4 @@ async function readPlanAsWritten(file: string): Promise<Plan> {
   const plan = await readStoredPlan(file);
   const written = parseJson(await readFile(file, 'utf8'));
   return isDeepStrictEqual(written, plan) ? (written as Plan) : plan;
-}
-
-/** Runs a plan, prints its verdict, and returns the exit code. */
-export async function reportSimulatedRun(
-  { node, simulator }: Pick<Testbed, 'node'> & Pick<Simulation, 'simulator'>,
-  context: StageContext,
-  plan: Plan,
-  { json, ...options }: ReportOptions,
-): Promise<number> {
-  requireHistoryFits(plan);
-  const stage = await simulatedRunStage(
-    { simulator, store: fileStore(node) },
-    { ...context, onProgress },
-    plan,
-    {
-      ...options,
-      onDigest: logLine,
-    },
-  );
-  return printRun(stage, { json, expected: context.expected });
 }

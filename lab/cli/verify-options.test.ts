@@ -28,10 +28,6 @@ test.each([
   expect(await resolve(line)).toEqual({ names, rerun: line });
 });
 
-test('simulation is the former name of the stage search', async () => {
-  expect(await resolve('--stage simulation')).toEqual(await resolve('--stage search'));
-});
-
 test.each([
   '--only no-such-name',
   '--stage api --only one-vote',

@@ -31,8 +31,7 @@ test('a correct node passes, and a faulty node fails with the steps', async () =
   expect(await replay()).toPassReproducer();
   const faulty = await replay({ mutant: 'forgets-log' });
   expect(faulty).not.toPassReproducer();
-  // `verdict` is the deprecated spelling of `outcome`.
-  expect([faulty.outcome, Reflect.get(faulty, 'verdict')]).toEqual(['failed', 'broken']);
+  expect(faulty.outcome).toBe('failed');
   expect(() => expect(faulty).toPassReproducer()).toThrow(/^FAIL [^]*^ +2\. .*n1/m);
   await rm(folder, { recursive: true });
 });

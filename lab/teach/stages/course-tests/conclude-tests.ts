@@ -172,7 +172,7 @@ export function replayFlags({ test, seeds, seedWithoutStalls }: JudgedProblem, s
   return stalls && seedWithoutStalls === undefined ? flags : `${flags} --no-stalls`;
 }
 
-export function describeProblem(problem: JudgedProblem, clock: ListedProgram['clock']): string {
+function describeProblem(problem: JudgedProblem, clock: ListedProgram['clock']): string {
   return `${problemTitle(problem, clock)}: ${fullReason(problem)}`;
 }
 
