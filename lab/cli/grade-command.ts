@@ -188,7 +188,8 @@ async function listSubmissions(directory: string, options: GradeCommandOptions):
 async function gradeClass(directory: string, options: GradeCommandOptions): Promise<number> {
   const { out, queue, cluster, clock, slurm } = options;
   const waive = await classWaivers(options, out);
-  const { rubric, skeleton } = await chosenRubric({ ...options, waive }, logLine);
+  const notices: string[] = [];
+  const { rubric, skeleton } = await chosenRubric({ ...options, waive }, (notice) => notices.push(notice));
   const found = await readClass(directory, options);
   const { submissions } = found;
   if (options.skeleton !== undefined)
@@ -211,7 +212,7 @@ async function gradeClass(directory: string, options: GradeCommandOptions): Prom
     options.overrides === undefined
       ? undefined
       : await readOverrides(options.overrides, { ...found, scoresOf: scoresOfRubric(rubric), out });
-  for (const line of classListing(found, listedNamesMax)) logLine(line);
+  for (const line of [...notices, ...classListing(found, listedNamesMax)]) logLine(line);
   const jobs = options.jobs ?? (options.queue === undefined ? defaultJobs : defaultQueued);
   const workers = Math.min(jobs, submissions.length);
   logLine(

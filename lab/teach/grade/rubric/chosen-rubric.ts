@@ -20,7 +20,7 @@ export function letterOf(part: string): string | undefined {
 /** The submissions have no influence on the choice, or a student could pick the rubric of an autograder. */
 export async function chosenRubric(
   choice: RubricChoice,
-  logLine?: (line: string) => void,
+  onNotice?: (notice: string) => void,
 ): Promise<{ readonly rubric: Rubric; readonly skeleton?: Skeleton | undefined }> {
   if (choice.step !== undefined) return { rubric: await stepsRubric(choice.step, choice.waive) };
   if (choice.waive !== undefined)
@@ -29,7 +29,7 @@ export async function chosenRubric(
     );
   const isForCourse = (choice.skeleton ?? letterOf(choice.part?.split(',')[0] ?? '')) !== undefined;
   const file = choice.rubric ?? serviceRubricFor(choice.part) ?? (isForCourse ? courseRubric : defaultRubric);
-  const read = await readRubric(serviceRubrics.get(file) ?? file, logLine);
+  const read = await readRubric(serviceRubrics.get(file) ?? file, onNotice);
   if (read.service !== undefined && choice.clock === 'real')
     throw usage(
       "The scenarios of the key-value lab need virtual time. Omit --clock. With --skeleton, the course's tests run in real time.",

@@ -88,7 +88,7 @@ describe('a rubric', () => {
       'contract/all-else': 2,
       'reads/quiet': 3.5,
     });
-    expect(printed).toEqual([expect.stringMatching(/rubric\.yaml: .*cores differ/)]);
+    expect(printed).toEqual([expect.stringMatching(/cores differ/)]);
   });
 
   test('expands rules to test cases, with a fallback plan for nodes without rpc', async () => {

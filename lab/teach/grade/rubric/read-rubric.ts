@@ -39,10 +39,10 @@ const advice = 'The fields of a rubric are described in docs/reference/grading.m
 const defaultEpisodes = 8;
 
 /**
- * @param logLine is told if the rubric is scored otherwise than it was written for
+ * @param onNotice is told if the rubric is scored otherwise than it was written for
  * @throws LabError `usage` that lists every invalid line of the rubric or of one of its plans
  */
-export async function readRubric(file: string, logLine?: (line: string) => void): Promise<Rubric> {
+export async function readRubric(file: string, onNotice?: (notice: string) => void): Promise<Rubric> {
   const text = await readText(file, 'the rubric', documentMebibytesMax);
   const parsed = new LocatedDocument(text, 'rubric').parse(rubricFileSchema);
   if ('problems' in parsed) throw new FileError(file, parsed.problems, advice);
@@ -74,7 +74,7 @@ export async function readRubric(file: string, logLine?: (line: string) => void)
   }
   if (caps === undefined) {
     const { notice, ...migrated } = withPartPerItem(parsed.data, read);
-    logLine?.(`${file}: ${notice}`);
+    onNotice?.(notice);
     return withDigest({ title, buildSeconds, ...migrated });
   }
   const covering = (rule: Rule): number => parts.findIndex(({ covers }) => covers?.includes(rule.part));
