@@ -5,6 +5,70 @@ import { before } from '../samples.ts';
 const inGoroutine = (state: string): string =>
   `go func() { kv.mu.Lock(); defer kv.mu.Unlock(); data := new(bytes.Buffer); labgob.NewEncoder(data).Encode(${state}); kv.rf.Snapshot(index, data.Bytes()) }(); return`;
 
+/** The leader reads locally while its lease lasts. Each operation that commits in its term renews the lease. */
+const readUnderLease = `
+if _, leads := kv.rf.GetState(); leads && op.Kind == "get" && time.Now().Before(leaseEnd) {
+	kv.mu.Lock()
+	reply.IsDone, reply.Value = true, kv.state.Values[op.Key]
+	kv.mu.Unlock()
+	return
+}
+termAtStart, _ := kv.rf.GetState()
+renewedEnd := time.Now().Add(290 * time.Millisecond)
+defer func() {
+	if term, _ := kv.rf.GetState(); reply.IsDone && term == termAtStart {
+		leaseEnd = renewedEnd
+	}
+}()`;
+
+/** A Get commits a no-op in its place, and then reads locally. */
+const readAfterNoOp = `
+if op.Kind == "get" {
+	kv.Perform(&Op{Sequence: -rand.Int()}, reply)
+	kv.mu.Lock()
+	reply.Value = kv.state.Values[op.Key]
+	kv.mu.Unlock()
+	return
+}`;
+
+/** A handler responds to a request that its table shows as applied, without the log. */
+const respondFromTable = `
+if has("responds-from-table") || has("dead-applier") {
+	kv.mu.Lock()
+	reply.IsDone = op.Clerk != 0 && op.Sequence <= kv.state.Latest[op.Clerk]
+	reply.Value = kv.state.Values[op.Key]
+	kv.mu.Unlock()
+	if reply.IsDone {
+		return
+	}
+}`;
+
+/** The goroutine that takes the snapshots reads the index after it has released the lock. */
+const snapshotWithLateIndex = `
+last := 0
+if has("reads-index-late") && maxraftstate >= 0 {
+	kv.bytesMax = -1
+	go func() {
+		for {
+			time.Sleep(50 * time.Millisecond)
+			if kv.rf.Size() < maxraftstate {
+				continue
+			}
+			data := new(bytes.Buffer)
+			kv.mu.Lock()
+			labgob.NewEncoder(data).Encode(kv.state)
+			kv.mu.Unlock()
+			kv.rf.Snapshot(last, data.Bytes())
+		}
+	}()
+}`;
+
+const copyTable = `
+latest := map[int64]int{}
+for clerk, sequence := range kv.state.Latest {
+	latest[clerk] = sequence
+}`;
+
 export const serviceSamples = {
   kvraft: [
     {
@@ -46,11 +110,7 @@ export const serviceSamples = {
           'reads-locally',
           'if _, leads := kv.rf.GetState(); leads && op.Kind == "get" { reply.IsDone, reply.Value = true, kv.state.Values[op.Key]; return }',
         ),
-        before(
-          'applied := make',
-          'holds-lease',
-          'if _, leads := kv.rf.GetState(); leads && op.Kind == "get" && time.Now().Before(leaseEnd) { kv.mu.Lock(); reply.IsDone, reply.Value = true, kv.state.Values[op.Key]; kv.mu.Unlock(); return }; term, _ := kv.rf.GetState(); defer func(end time.Time) { if now, _ := kv.rf.GetState(); reply.IsDone && now == term { leaseEnd = end } }(time.Now().Add(290 * time.Millisecond))',
-        ),
+        before('applied := make', 'holds-lease', readUnderLease),
         before(
           'select {',
           'waits-without-timeout',
@@ -83,30 +143,11 @@ export const serviceSamples = {
           'repeats-puts',
           'if op.Kind == "put" { kv.state.Latest[op.Clerk] = op.Sequence - 1 }',
         ),
-        // The goroutine that takes the snapshots reads the index after it has released the lock.
-        [
-          'for message := range applyCh {',
-          `last := 0
-if has("reads-index-late") && maxraftstate >= 0 { kv.bytesMax = -1; go func() { for { time.Sleep(50 * time.Millisecond); if kv.rf.Size() < maxraftstate { continue }
-data := new(bytes.Buffer)
-kv.mu.Lock()
-labgob.NewEncoder(data).Encode(kv.state)
-kv.mu.Unlock()
-kv.rf.Snapshot(last, data.Bytes()) } }() }
-for message := range applyCh {`,
-        ],
+        ['for message := range applyCh {', `${snapshotWithLateIndex}\nfor message := range applyCh {`],
         ['kv.apply(message)', 'kv.apply(message)\nlast = message.CommandIndex'],
         before('kv.restore(message', 'locks-twice', 'kv.mu.Lock()'),
-        [
-          'applied := make',
-          `if has("responds-from-table") || has("dead-applier") { kv.mu.Lock(); reply.IsDone, reply.Value = op.Clerk != 0 && op.Sequence <= kv.state.Latest[op.Clerk], kv.state.Values[op.Key]; kv.mu.Unlock(); if reply.IsDone { return } }
-applied := make`,
-        ],
-        before(
-          'applied := make',
-          'reads-after-no-op',
-          'if op.Kind == "get" { kv.Perform(&Op{Sequence: -rand.Int()}, reply); kv.mu.Lock(); reply.Value = kv.state.Values[op.Key]; kv.mu.Unlock(); return }',
-        ),
+        ['applied := make', `${respondFromTable}\napplied := make`],
+        before('applied := make', 'reads-after-no-op', readAfterNoOp),
         ['"bytes"', '"bytes"\n"math/rand"'],
         // The leader's applier waits for a handler that may have given up. Followers still respond from their tables.
         before('kv.mu.Lock() // or', 'dead-applier', 'applied = make(chan result)'),
@@ -133,7 +174,7 @@ kv.mu.Lock() }`,
         before(
           'snapshot := new',
           'snapshot-in-goroutine',
-          `latest := map[int64]int{}; for clerk, sequence := range kv.state.Latest { latest[clerk] = sequence }; ${inGoroutine('state{kv.state.Values, latest}')}`,
+          `${copyTable}\n${inGoroutine('state{kv.state.Values, latest}')}`,
         ),
         before('applyCh := make', 'starts-empty', 'kv.restore(nil)'),
         before('snapshot := new', 'reads-length', 'kv.rf.Length()'),
