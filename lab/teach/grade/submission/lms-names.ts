@@ -109,7 +109,6 @@ export function uploadsAmong(names: readonly string[]): ReadonlyMap<string, Uplo
   });
   const onCanvas = canvasStudents(
     all.map(([, upload]) => upload).filter(({ system }) => system === 'Canvas'),
-    (upload) => looseKey(nameBeforeResubmission(upload)),
   );
   return new Map(all.filter(([, { system, student }]) => system !== 'Canvas' || onCanvas.has(student)));
 }
@@ -131,33 +130,53 @@ function isCode(file: string): boolean {
  * Returns the students whose files really come from Canvas, rather than just having Canvas-like names.
  *
  * Canvas names a file NAME_USERID_FILEID_FILE. An unrelated name such as `lab_3_1001_raft.zip` matches that
- * pattern too, and would merge different students into one. This is likely if NAME is the same in all files.
- * Then files count as one student's only if they are resubmissions of the same file.
+ * pattern too, and would merge different students into one. This is likely if NAME is the same in all files,
+ * so those need more evidence.
  */
-function canvasStudents(
-  uploads: readonly Upload[],
-  originalOf: (upload: Upload) => string,
-): ReadonlySet<string> {
+function canvasStudents(uploads: readonly Upload[]): ReadonlySet<string> {
   const names = new Set(uploads.map(({ student }) => student.replace(/_\d+$/, '').toLowerCase()));
-  if (names.size === 1 && !uploads.some(({ file }) => isCode(file))) return new Set();
-  const isOneStudent = (own: readonly Upload[]): boolean => {
-    const rafts = own.map(({ file }) => file).filter(isNamedRaft);
-    if (names.size === 1 && new Set(rafts).size < rafts.length) return false;
-    // A name without an extension is probably a folder.
-    const nodes = own.filter(({ file }) => isArchive(file) || /\.go$|^[^.]+$/i.test(file));
-    const whole = nodes.filter(
-      (upload) => !isGoFile(upload.file) || nameBeforeResubmission(upload) === raftName,
-    );
-    const isResubmitted =
-      new Set(whole.map(originalOf)).size <= 1 &&
-      new Set(whole.map(({ file }) => file)).size === whole.length;
-    // A student may upload two archives, such as the code and a report.
-    const isPair = whole.length <= 2 && whole.every(({ file }) => isCode(file));
-    return (
-      whole.length <= uploadsMax &&
-      (names.size > 1 ? isPair || isResubmitted : isResubmitted && (whole.length > 0 || nodes.length <= 1))
-    );
-  };
+  const hasOneName = names.size === 1;
+  if (hasOneName && !uploads.some(({ file }) => isCode(file))) return new Set();
+  const isOneStudent = hasOneName ? mustBeOneStudent : mayBeOneStudent;
   const byStudent = Map.groupBy(uploads, ({ student }) => student);
   return new Set([...byStudent].filter(([, own]) => isOneStudent(own)).map(([student]) => student));
+}
+
+/** A student resubmits one file, or uploads two archives, such as the code and a report. */
+function mayBeOneStudent(uploads: readonly Upload[]): boolean {
+  const solutions = uploads.filter(isWholeSolution);
+  const isPair = solutions.length <= 2 && solutions.every(({ file }) => isCode(file));
+  return isPair || areResubmissions(solutions);
+}
+
+/** Whether the uploads hold only one solution, perhaps in several versions. */
+function mustBeOneStudent(uploads: readonly Upload[]): boolean {
+  // Canvas would have numbered a second file of the same name.
+  if (hasDuplicates(uploads.map(({ file }) => file).filter(isNamedRaft))) return false;
+  const solutions = uploads.filter(isWholeSolution);
+  if (solutions.length > 0) return areResubmissions(solutions);
+  // Without a raft.go, each Go file could be another student's solution.
+  return uploads.filter(mayHoldCode).length <= 1;
+}
+
+/** A name without an extension is probably a folder. */
+function mayHoldCode({ file }: Upload): boolean {
+  return isArchive(file) || /\.go$|^[^.]+$/i.test(file);
+}
+
+/** An archive, a folder or a raft.go, but no other Go file, which only accompanies one. */
+function isWholeSolution(upload: Upload): boolean {
+  return mayHoldCode(upload) && (!isGoFile(upload.file) || nameBeforeResubmission(upload) === raftName);
+}
+
+/** Whether the uploads are versions of one file, which Canvas has numbered. */
+function areResubmissions(uploads: readonly Upload[]): boolean {
+  const originals = new Set(uploads.map((upload) => looseKey(nameBeforeResubmission(upload))));
+  return (
+    uploads.length <= uploadsMax && originals.size <= 1 && !hasDuplicates(uploads.map(({ file }) => file))
+  );
+}
+
+function hasDuplicates(files: readonly string[]): boolean {
+  return new Set(files).size < files.length;
 }
