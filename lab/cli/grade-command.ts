@@ -5,12 +5,8 @@ import { Option, type Command } from 'commander';
 import { countOf } from '../support/count-of.ts';
 import { checkSkeleton } from '../teach/raftgo/go-test/check-skeleton.ts';
 import { classWaivers, gradedSoFar, requireSameLab } from '../teach/grade/class-rubric.ts';
-import {
-  otherVersionIn,
-  recordedGrades,
-  requireSameClass,
-  showGrades,
-} from '../teach/grade/class-version.ts';
+import { otherVersionIn, recordedGrades, requireSameClass } from '../teach/grade/class-version.ts';
+import { showGrades } from '../teach/grade/show-grades.ts';
 import { readClass } from '../teach/grade/submission/find-submissions.ts';
 import { describeVersion } from '../teach/grade/work/journal-lines.ts';
 import { describeClocks } from '../teach/grade/outputs/describe-clock.ts';

@@ -16,7 +16,7 @@ export function withQuietPhase(plan: Plan): Plan {
 }
 
 /** For how long the majority must keep its leader in the last quiet phase. */
-export function quietStableMs({ electionMs }: Plan): number {
+function quietStableMs({ electionMs }: Plan): number {
   return Math.max(stableMsMin, 2 * electionMs[1]);
 }
 

@@ -130,7 +130,7 @@ export function hasCore({ hasRounds, durationMs, nodes, kinds }: PlanOptions): b
   return hasRounds === true && durationMs >= durationMsMin && nodes >= 3 && kinds.includes('partition');
 }
 
-export function scenarioLimitsOf(options: PlanOptions): ScenarioLimits {
+function scenarioLimitsOf(options: PlanOptions): ScenarioLimits {
   const {
     nodes,
     kinds,

@@ -8,9 +8,6 @@ import { partGrade, rounded, type Grade, type GradedStatus, type ItemGrade } fro
 import type { DecisionRecord } from './decision.ts';
 import { withDecision, type ReviewedGrade } from './reviewed-grade.ts';
 
-/** The page that the grading version wrote, if another has had to replace it. */
-export const feedbackPage = 'feedback.html';
-
 export function recordOf(grade: ReviewedGrade): RecordedGrade {
   const { id, digest, name, students, finished, selection, review } = grade;
   const parts = grade.parts.map((part) => ({
@@ -38,7 +35,7 @@ export function gradeFromRecord(record: RecordedGrade, decisions: readonly Decis
     rounded(sum(parts.map((part) => part[field])));
   const grade: Grade = {
     ...{ id, digest, name, students, finished, parts },
-    selection: [...selection, `Another version of the lab graded this. Its feedback is in ${feedbackPage}.`],
+    selection: [...selection],
     notes: note === '' ? [] : [note],
     ...{ earned: total('earned'), maximum: total('maximum'), points: total('points') },
     ...{ isByHarm: false, clock: undefined, starterClock: undefined, blocker: undefined, ms: 0, widening: 1 },
@@ -61,5 +58,5 @@ function statusOf(points: number, earned: number | undefined): GradedStatus {
     return { state: 'not-graded', why: 'The version that graded the class had no result.' };
   return earned === points
     ? { state: 'earned', shown: [] }
-    : { state: 'lost', why: `See ${feedbackPage}.`, shown: [] };
+    : { state: 'lost', why: 'The version that graded the class deducted points.', shown: [] };
 }

@@ -49,10 +49,6 @@ export class Chooser {
     this.limits = limits;
   }
 
-  has({ name }: ScenarioSource): boolean {
-    return this.#counts.has(name);
-  }
-
   canRun(source: ScenarioSource): boolean {
     // The lines may not even parse for fewer nodes.
     return (

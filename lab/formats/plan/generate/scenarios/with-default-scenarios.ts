@@ -20,7 +20,7 @@ const episodesPerTurn = 18;
 const ofCore = { isCore: true } as const;
 
 /** Returns the default plan: the whole core, however long it takes, and what the seed chooses for the time left. */
-export function withDefaultScenarios(plan: Plan, limits: ScenarioLimits, drawTurn = shortEpisodes): Plan {
+export function withDefaultScenarios(plan: Plan, limits: ScenarioLimits): Plan {
   const { nodes, abilities } = limits;
   const chooser = new Chooser(limits);
   const all = coreScenarios(nodes, abilities, limits.timeoutMs);
@@ -44,7 +44,7 @@ export function withDefaultScenarios(plan: Plan, limits: ScenarioLimits, drawTur
     const first = ((plan.seed + turn) * furtherPerRun) % further.length;
     for (const source of [...further, ...further].slice(first, first + furtherPerRun))
       if (hasTime()) chooser.take([source]);
-    for (const alternatives of drawTurn(chooser, random)) {
+    for (const alternatives of shortEpisodes(chooser, random)) {
       if (episodes >= episodesMin && !hasTime()) break;
       if (chooser.take(alternatives) === undefined) episodes += 1;
     }
