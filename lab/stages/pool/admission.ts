@@ -1,7 +1,7 @@
 /**
  * Decides how many clusters run at once. Like a congestion window, the limit grows while everything responds promptly,
  * and shrinks otherwise. Delays show any shortage of CPU time, whether the cause is a quota or another program.
- * `budget.ts` has the limits that all drivers share.
+ * `pool-limits.ts` has the limits that all drivers share.
  */
 
 /** The pool and its machine since the previous reading. */
