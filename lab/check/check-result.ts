@@ -2,7 +2,7 @@
  * The result of a check of any kind: a property of a run, an API check, a test case, a scenario, a search or a course's
  * test. A result carries its evidence. Exit codes, screens, pages, JUnit and JSON are written from it.
  */
-import { conclude, type Examined, type Skip } from '../support/check-outcome.ts';
+import { conclude, describeSkip, type Examined, type Skip } from '../support/check-outcome.ts';
 import type { Evidence } from './evidence.ts';
 
 /**
@@ -128,4 +128,18 @@ export function isBeyondLab({ cause }: Pick<Skipped, 'cause'>): boolean {
 /** Whether the check shows a failure of the node or of the lab. */
 export function isFailure(check: CheckResult): boolean {
   return check.outcome === 'failed' || (check.outcome === 'inconclusive' && check.cause === 'lab');
+}
+
+/** Returns the sentence that lists of checks show beside the outcome. It is empty for a pass without advice. */
+export function remarkOn(check: CheckResult): string {
+  switch (check.outcome) {
+    case 'passed':
+      return check.advice ?? '';
+    case 'failed':
+      return check.isExpected === true ? `Expected failure: ${check.seen}` : check.seen;
+    case 'skipped':
+      return describeSkip(check);
+    case 'inconclusive':
+      return check.reason;
+  }
 }

@@ -6,9 +6,9 @@ import type { ExpectedFailures } from '../check/expected/expected-failures.ts';
 import { phasesOf } from '../check/facts/facts.ts';
 import { nsPerMs } from '../check/format.ts';
 import type { HistoryEvent } from '../formats/history/history.ts';
-import type { Row } from '../results/report/failure-screen.ts';
+import { interruptLines, passLines } from '../results/report/outcome-screen.ts';
 import { interruptedNote } from '../results/report/run-info.ts';
-import { renderSummary } from '../results/report/summary.ts';
+import { runInterruptScreen, runPassScreen } from '../results/report/summary.ts';
 import { readNodeRecord, testedNode } from '../results/run-store/node-record.ts';
 import { readRecording } from '../results/report/stored-recording.ts';
 import { failedScenarioFile } from '../results/report/failed-scenario.ts';
@@ -16,17 +16,15 @@ import { savedTestFile } from '../results/run-store/saved-test.ts';
 import { readStoredResults } from '../results/run-store/stored-results.ts';
 import type { UnjudgedInfo } from '../results/run-store/stored-run.ts';
 import { terminalLanguage, type CheckedRun } from '../stages/run-result.ts';
-import { exitCodeOf, outcomeOf, type StageResult } from '../stages/result.ts';
+import { exitCodeOf, type StageResult } from '../stages/result.ts';
 import { labCommand, replayCommand } from '../support/lab-command.ts';
 import { updateIfRequested } from './expected-failures.ts';
 import { printLine } from './log-line.ts';
-import { printFailure, terminalOptions } from './print-failure.ts';
+import { printFailure, printOutcome } from './print-failure.ts';
 
 interface PrintOptions {
   /** Print `results.json` instead of the summary. */
   readonly json: boolean;
-  /** The totals of the runs that this run belongs to. They are printed with a failure. */
-  readonly counts?: readonly Row[];
   /** Whether the summary is left out if the run passes. */
   readonly isQuietIfPassed?: boolean | undefined;
   readonly expected?: ExpectedFailures | undefined;
@@ -34,17 +32,16 @@ interface PrintOptions {
 
 /** @returns the exit code */
 export async function printRun(stage: StageResult<CheckedRun>, options: PrintOptions): Promise<number> {
-  const { json, expected, counts = [], isQuietIfPassed = false } = options;
-  const { whole, info, results } = stage.evidence;
-  const failure = outcomeOf(stage) === 'failed' ? stage.screen : undefined;
+  const { json, expected, isQuietIfPassed = false } = options;
+  const { screen, evidence } = stage;
+  const { whole, judgement, info, results } = evidence;
   const exitCode = exitCodeOf(stage);
   if (json) printLine(JSON.stringify(results, null, 2));
-  else if (failure !== undefined)
-    printFailure({ ...failure, counts: [...counts, ...(failure.counts ?? [])] });
+  else if (judgement.verdict === 'undecided' && info.isInterrupted === true)
+    printOutcome(runInterruptScreen(judgement, info, terminalLanguage()), interruptLines);
+  else if (screen !== undefined) printFailure(screen);
   else if (exitCode !== 0 || !isQuietIfPassed)
-    printLine(
-      renderSummary(whole, results, info, { ...terminalOptions(), language: terminalLanguage() }).trimEnd(),
-    );
+    printOutcome(runPassScreen(judgement, info, terminalLanguage()), passLines - 1);
   await updateIfRequested(expected, whole.comparison);
   return exitCode;
 }

@@ -67,19 +67,17 @@ export async function showStages(
     }));
   if (listsSkipsAtFailure && screen !== undefined && stopped === undefined)
     for (const line of notTestedLines(listed)) print(line);
-  if (json) {
-    const needsFix = exitCode === 1 || exitCode === 2 || screen?.verdict === 'unfinished';
-    const again: Row = [needsFix ? 'after a fix' : 'rerun', rerun];
-    const releasedLinks = [...(screen?.releasedLinks ?? []), again, ...afterFailure];
-    printLine(verdictToJson(node, { ...verdict, screen: screen && { ...screen, releasedLinks } }));
-  } else if (screen === undefined) {
+  const shown = screen && {
+    ...screen,
+    replay: screen.replay ?? (showsFailure(screen) ? undefined : rerun),
+    links: [...screen.links, ...afterFailure],
+  };
+  if (json) printLine(verdictToJson(node, { ...verdict, screen: shown }));
+  else if (shown === undefined) {
     const above = isStore(built) ? stages.filter((stage) => hasLine(built, stage)).length : 0;
     printOutcome(passScreen(verdict, [report, ...afterPass]), Math.max(passLinesMin, passLines - above));
-  } else if (stopped === undefined) {
-    const replay = screen.replay ?? (showsFailure(screen) ? undefined : rerun);
-    const shown = { ...screen, replay, links: [...screen.links, ...afterFailure] };
-    printFailure(withOneReport(shown, context.out), title.includes(node));
-  } else printOutcome(interruptScreen(verdict, [[tryAgainLabel, rerun], report]), interruptLines);
+  } else if (stopped === undefined) printFailure(withOneReport(shown, context.out), title.includes(node));
+  else printOutcome(interruptScreen(verdict, [[tryAgainLabel, rerun], report]), interruptLines);
   return verdict;
 }
 

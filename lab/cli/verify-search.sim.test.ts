@@ -14,7 +14,10 @@ test('verify shrinks the plan of a failed seed, its replay repeats the run exact
     cwd,
   );
   expect(verified.exitCode).toBe(1);
-  const { failure } = JSON.parse(verified.stdout) as { failure: FailureScreen };
+  const { failure, findings } = JSON.parse(verified.stdout) as {
+    failure: FailureScreen;
+    findings: { scenario: string }[];
+  };
   const plan = JSON.parse(await latest(cwd, 'plan.json')) as Plan;
   const whole = searchPlan(referencePlanLimits(plan.seed), plan.seed);
   expect(plannedFaults(plan).length).toBeLessThan(plannedFaults(whole).length / 2);
@@ -26,8 +29,7 @@ test('verify shrinks the plan of a failed seed, its replay repeats the run exact
   expect(await raftLab(replay.split(' ').slice(-2), cwd)).toMatchObject({ exitCode: 1 });
   expect(await files()).toEqual(recorded);
 
-  const shrunk = failure.links.find(([label]) => label === 'shrunk')?.[1] ?? '';
-  expect(await raftLab(shrunk.split(' ').slice(-2), cwd)).toMatchObject({ exitCode: 1 });
+  expect(await raftLab(['replay', findings[0]?.scenario ?? ''], cwd)).toMatchObject({ exitCode: 1 });
   expect(JSON.parse(await latest(cwd, 'results.json'))).toMatchObject({
     cluster: 'sim',
     scenarios: [{ name: 'failed' }],

@@ -5,19 +5,20 @@ import { withEvidence } from '../check/property.ts';
 import { describeSurvived } from '../check/survived.ts';
 import { untestedIn } from '../check/untested.ts';
 import type { Judgement } from '../check/verdict.ts';
-import { severityRow, type FailureScreen } from '../results/report/failure-screen.ts';
-import { headline } from '../results/report/headline.ts';
+import { impactOfRun } from '../explain/story/run-impact.ts';
+import { isObserved } from '../explain/story/select-finding.ts';
+import { exitIn } from '../results/report/crash-lines.ts';
+import { failedScenarioFile } from '../results/report/failed-scenario.ts';
 import { heldGroups } from '../results/report/held.ts';
-import { runOutput, withNodeOutput } from '../results/report/node-output.ts';
+import { exitLocation } from '../results/report/node-output.ts';
 import { renderResults, type Results } from '../results/report/results.ts';
 import { runFailure } from '../results/report/run-failure.ts';
-import { testedOf, type RunInfo } from '../results/report/run-info.ts';
+import type { RunInfo } from '../results/report/run-info.ts';
 import { scenarioLines } from '../results/report/scenario-table.ts';
-import { buildStory } from '../explain/story/build-story.ts';
+import { buildStory, failureToExplain } from '../explain/story/build-story.ts';
 import type { Language } from '../explain/story/text.ts';
 import { countOf } from '../support/count-of.ts';
 import type { Finding, StageResult } from './result.ts';
-import { findingOfRun } from './run-finding.ts';
 import type { NodeLogs } from '../formats/history/free-form-lines.ts';
 
 export interface CheckedRun {
@@ -49,18 +50,19 @@ export function runResult(
   const checks = [...properties, ...accepted, ...skipped];
   const evidence = { whole, judgement, info, results };
   const report = `${info.directory}/report.html`;
+  const common = { checks, comparison, report, results, evidence };
+  if (verdict === 'fail') {
+    const finding = findingOfRun(judgement, info, language);
+    const findings = [finding, ...furtherHarms(judgement, info, language)];
+    return { ...common, seed, summary: `the run with seed ${seed} failed`, screen: finding.screen, findings };
+  }
   if (verdict !== 'pass') {
-    const screen = runScreen(judgement, info, language);
-    const summary = verdict === 'fail' ? `the run with seed ${seed} failed` : screen.headline;
-    const findings =
-      verdict === 'fail'
-        ? [{ ...findingOfRun(judgement, info), screen }, ...furtherHarms(judgement, info, language)]
-        : [];
-    return { checks, summary, screen, findings, comparison, seed, report, results, evidence };
+    const screen = runFailure(judgement, info, language);
+    return { ...common, seed, summary: screen.headline, screen, findings: [] };
   }
   const faults = facts.steps.filter(({ last }) => last.value.stage === 'over').length;
   return {
-    checks,
+    ...common,
     summary: `${countOf(results.operations.ok, 'operation')} on ${voters.length} nodes under ${countOf(faults, 'fault')}`,
     scenarioLines: scenarioLines(results.scenarios ?? []),
     survived: {
@@ -74,10 +76,6 @@ export function runResult(
       topics: untestedIn(judgement).map(({ en }) => en),
       additions: info.additions ?? [],
     },
-    comparison,
-    report,
-    results,
-    evidence,
   };
 }
 
@@ -90,29 +88,28 @@ function furtherHarms(judgement: Judgement, info: RunInfo, language: Language): 
     [...Map.groupBy(property.evidence, ({ harm }) => harm)].flatMap(([harm, evidence]) => {
       if (harm === undefined || explained === undefined || harm === explained) return [];
       const alone = { ...judgement, properties: [withEvidence(property, evidence)], cause: undefined };
-      return { ...findingOfRun(alone, general), screen: runScreen(alone, general, language) };
+      return findingOfRun(alone, general, language);
     }),
   );
 }
 
-/** Explains a run that did not pass. */
-export function runScreen(judgement: Judgement, info: RunInfo, language = terminalLanguage()): FailureScreen {
-  const { verdict, properties } = judgement;
-  const failure = verdict === 'fail' ? runFailure(judgement, info, language) : undefined;
-  if (failure !== undefined)
-    return { ...failure, facts: [...(failure.facts ?? []), severityRow(findingOfRun(judgement, info))] };
-  const open = properties.filter((property) => property.outcome !== 'passed');
-  const screen: FailureScreen = {
-    verdict: verdict === 'error' ? 'error' : 'undecided',
-    headline: headline(judgement)[language],
-    node: testedOf(info),
-    facts: open.map(({ name, evidence }) => ['reason', `${name}: ${evidence[0]?.summary ?? 'inconclusive'}`]),
-    notes: (info.notes ?? []).map((note) => ['note', note]),
-    replay: info.replay,
-    report: `${info.directory}/report.html`,
-    links: [],
+/** @param judgement the verdict of a failed run, without the expected failures */
+export function findingOfRun(judgement: Judgement, info: RunInfo, language?: Language): Finding {
+  const { cause, properties, facts } = judgement;
+  const { source, directory, shrunkScenario } = info;
+  const evidence = failureToExplain(properties)?.evidence[0];
+  const exit = evidence && exitIn(evidence, facts.history);
+  return {
+    ...impactOfRun(judgement),
+    name: `seed ${facts.plan.seed}`,
+    symptom: cause?.rule ?? evidence?.rule ?? (exit && 'crash'),
+    provenRule: buildStory(judgement)?.rule,
+    ...(cause && !isObserved(cause) && { isInferred: true }),
+    location: source?.location ?? (exit && exitLocation(exit.node ?? 'a node', exit.output)),
+    run: directory,
+    scenario: shrunkScenario && 'text' in shrunkScenario ? `${directory}/${failedScenarioFile}` : undefined,
+    screen: runFailure(judgement, info, language),
   };
-  return withNodeOutput(screen, runOutput(judgement, info));
 }
 
 export function terminalLanguage(): Language {

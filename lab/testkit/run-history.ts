@@ -4,7 +4,7 @@ import { propertyToJson, skipToJson, type PropertyJson } from '../results/report
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import { renderFailure } from '../results/report/render-failure.ts';
 import { failureToExplain } from '../explain/story/build-story.ts';
-import { runScreen } from '../stages/run-result.ts';
+import { runFailure } from '../results/report/run-failure.ts';
 import { testedOf, type RunInfo } from '../results/report/run-info.ts';
 import type { HistoryEvent } from '../formats/history/history.ts';
 import { seconds } from '../check/format.ts';
@@ -19,6 +19,7 @@ import {
   type Judgement,
   type OverallVerdict,
 } from '../check/verdict.ts';
+import { terminalLanguage } from '../stages/run-result.ts';
 import { noArguments } from './check-arguments.ts';
 import { guardMethods } from './guard.ts';
 
@@ -96,7 +97,7 @@ export function describeRun(run: RunHistory, properties: readonly PropertyResult
   const alive = propertyIn(run, 'alive');
   const shown = alive?.outcome === 'failed' && !open.includes(alive) ? [...open, alive] : open;
   const screenOf = (some: readonly PropertyResult[]): FailureScreen =>
-    runScreen({ ...judgement, ...overall(some), properties: some }, info);
+    runFailure({ ...judgement, ...overall(some), properties: some }, info, terminalLanguage());
   const { exception } = alive?.outcome === 'failed' ? screenOf([alive]) : {};
   const screen = { ...screenOf(shown), ...(exception && { exception }) };
   const explained = failureToExplain(shown) ?? open[0];

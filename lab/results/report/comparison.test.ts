@@ -12,8 +12,8 @@ import { runJunit } from '../../stages/testdata/ci-reports.ts';
 import { expectGolden } from '../../support/testing/golden.ts';
 import { renderHtml } from './html.ts';
 import { renderResults } from './results.ts';
-import { renderSummary } from './summary.ts';
 import { smallRun, smallRunInfo as info } from './testdata/small-run.ts';
+import { terminalText } from './testdata/terminal-text.ts';
 
 const reason = 'Reads are served by followers';
 const stale = judge(smallRun({ stale: true }));
@@ -26,7 +26,7 @@ const markdownOf = (...run: Parameters<typeof runResult>): string =>
   toMarkdown(info.node, runReport(runResult(...run))[0]);
 
 test.each([
-  ['the terminal', renderSummary(accepted, results, info, { colour: false })],
+  ['the terminal', terminalText(accepted, info)],
   ['report.html', renderHtml(accepted, results, info)],
   ['results.json', JSON.stringify(results)],
   ['junit.xml', runJunit(accepted, info)],

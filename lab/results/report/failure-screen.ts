@@ -60,7 +60,7 @@ export interface FailureScreen {
   readonly output?: readonly string[];
   /** The explanation: what was expected, what was seen, and the violated rule. */
   readonly facts?: readonly Row[];
-  /** Further findings, worst first. `--json` has released this name. */
+  /** Further findings, worst first. */
   readonly bugs?: readonly ListedFinding[];
   /** Further failures. Each gets one line, or is only counted. */
   readonly others?: readonly string[];
@@ -76,8 +76,6 @@ export interface FailureScreen {
   readonly report?: string | undefined;
   /** Further commands and paths. */
   readonly links: readonly Row[];
-  /** Other ways to repeat the failure. Only `--json` has them, in `links`, where they were released. */
-  readonly releasedLinks?: readonly Row[];
 }
 
 /** The label of the command that repeats a test which has not failed, and so has no reproducer. */
@@ -99,10 +97,9 @@ export function linkRows(screen: FailureScreen): Row[] {
 }
 
 /** Returns the screen for `--json`, whose `links` include the replay command and the report. */
-export function screenToJson(whole: FailureScreen | undefined): object | undefined {
-  if (whole === undefined) return undefined;
-  const { releasedLinks = [], ...screen } = whole;
-  const all = linkRows({ ...screen, verdict: 'fail', links: [...screen.links, ...releasedLinks] });
+export function screenToJson(screen: FailureScreen | undefined): object | undefined {
+  if (screen === undefined) return undefined;
+  const all = linkRows({ ...screen, verdict: 'fail' });
   const [facts, counts, notes, links] = [screen.facts, screen.counts, screen.notes, all].map((rows) =>
     rows?.map(([label, text]) => [label, text]),
   );

@@ -22,7 +22,7 @@ export interface FailureOptions extends TerminalOptions {
 type Part =
   | Exclude<
       keyof FailureScreen,
-      'verdict' | 'isSimulationError' | 'node' | 'outputPath' | 'replay' | 'report' | 'releasedLinks'
+      'verdict' | 'isSimulationError' | 'node' | 'outputPath' | 'replay' | 'report'
     >
   | 'leads';
 

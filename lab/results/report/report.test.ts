@@ -16,11 +16,10 @@ import { RunBuilder } from '../../check/testdata/run-builder.ts';
 import { judge, type Judgement } from '../../check/verdict.ts';
 import { renderHtml } from './html.ts';
 import { renderResults } from './results.ts';
-import { renderFailure } from './render-failure.ts';
 import { runFailure } from './run-failure.ts';
 import type { RunInfo } from './run-info.ts';
-import { renderSummary } from './summary.ts';
 import { smallRun, smallRunInfo as info } from './testdata/small-run.ts';
+import { terminalText } from './testdata/terminal-text.ts';
 import { writeReports } from './write-reports.ts';
 import { viewIn } from './testdata/views.ts';
 
@@ -51,12 +50,10 @@ function withProperties(...properties: PropertyResult[]): Judgement {
 /** Returns what the command line prints at the end of a run. */
 function summaryOf(
   of: Judgement,
-  options: Parameters<typeof renderSummary>[3] = {},
+  options: Parameters<typeof terminalText>[2] = {},
   run: RunInfo = info,
 ): string {
-  const failure = runFailure(of, run, options.language);
-  if (failure !== undefined) return `\n${renderFailure(failure, options)}\n`;
-  return renderSummary(of, renderResults(of, run), run, options);
+  return terminalText(of, run, options);
 }
 
 describe('results.json', () => {
@@ -170,21 +167,20 @@ describe('the terminal summary', () => {
     expect(runFailure(judgement, reproduced)).toMatchObject({
       replay: again,
       links: [],
-      releasedLinks: [['rerun', info.replay]],
     });
     const html = renderHtml(judgement, renderResults(judgement, reproduced), reproduced);
     expect(html).toContain(`<li>${steps[1]}</li>`);
   });
 
   test('explains inconclusive properties, but only counts them if another property failed', () => {
-    expect(runFailure(judgement, info)?.counts).toContainEqual([
+    expect(runFailure(judgement, info).counts).toContainEqual([
       'inconclusive',
       expect.stringMatching(/^2:/),
       'detail',
     ]);
     const alone = summaryOf(judge(smallRun({ stale: false })));
     expect(alone).toMatch(/^\nUNDECIDED /);
-    expect(alone).toMatch(/\? .*\(every-voter-counts\)\n +.*\bn1\b/);
+    expect(alone).toMatch(/reason .*\(every-voter-counts\): .*\bn1\b/);
   });
 
   test.each([40, 60, 80, 120])('wraps everything except commands to %i columns', (columns) => {
@@ -196,29 +192,27 @@ describe('the terminal summary', () => {
 
   describe('the details of a run without a verdict', () => {
     const shown = (details: readonly string[], columns: number) =>
-      renderSummary(
-        withProperties(resultOf('p', 'fail', 'safety', [{ summary: 's', events: [], details }])),
-        results,
-        info,
-        { colour: false, columns },
+      summaryOf(
+        withProperties(resultOf('p', 'undecided', 'safety', [{ summary: 's', events: [], details }])),
+        { columns },
       );
     const refusals = Array.from(
       { length: 20 },
       (_, n) => `n${n} at 12.345 s: process 3 was refused a change of the configuration: 503 no-leader`,
     );
 
-    test.each([40, 80, 120])('are wrapped, not truncated, at %i columns', (columns) => {
-      const text = shown(refusals, columns);
-      expect(text.replaceAll(/\s+/g, ' ')).toContain(refusals.at(-1));
-      const whole = text.match(/503\s+no-leader/g)?.length ?? 0;
-      expect(text).toMatch(new RegExp(`… \\D*${20 - whole}\\D*report\\.html`));
+    test('end with the latest, and count those that are left to the report', () => {
+      const text = shown(refusals, 120);
+      expect(text).toContain(refusals.at(-1));
+      const whole = text.match(/503 no-leader/g)?.length ?? 0;
+      expect(text).toContain(`… ${20 - whole} more lines in the report`);
       expect(whole).toBeGreaterThan(2);
     });
 
     test('are truncated if one line is very long, and cannot contain control characters', () => {
       const text = shown([`\u001b[2J\r${'x'.repeat(10_000)}`], 80);
       expect(text).not.toMatch(/[^\P{Cc}\n]/u);
-      expect(text).toContain('xxx\n      …\n');
+      expect(text).toContain('xxx…\n');
       expect(text.split('\n').length).toBeLessThan(40);
     });
   });

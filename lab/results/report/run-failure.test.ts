@@ -35,7 +35,7 @@ function lostWrite(from = 9_990): RunBuilder {
 }
 
 test.each([9_990, 10_010])('shows a power cut during which a write from %d ms was acknowledged', (from) => {
-  expect(screenOf(lostWrite(from))?.steps?.map(({ text }) => text)).toContainEqual(
+  expect(screenOf(lostWrite(from)).steps?.map(({ text }) => text)).toContainEqual(
     expect.stringContaining(crashText('power-cut', nodes).en),
   );
 });
@@ -46,7 +46,7 @@ test('shows the crash during which a node missed the write', () => {
     .write('one', { process: 0, from: 200, to: 210 })
     .life(300, 'n3', 'up', 2)
     .read(null, { process: 1, from: 400, to: 410, node: 'n3' });
-  expect(screenOf(run)?.steps?.[0]?.text).toEqual(killed('n3'));
+  expect(screenOf(run).steps?.[0]?.text).toEqual(killed('n3'));
 });
 
 test.each([
@@ -55,7 +55,7 @@ test.each([
   ['a later time', 'n1', 45_000, false],
   ['another node', 'n2', 12_000, false],
 ])('an exception of %s (%s, %d ms) is quoted: %s', (_, node, ms, isQuoted) => {
-  expect(screenOf(lostWrite(), { [node]: panic(ms) })?.exception !== undefined).toBe(isQuoted);
+  expect(screenOf(lostWrite(), { [node]: panic(ms) }).exception !== undefined).toBe(isQuoted);
 });
 
 test('an exception from long before a violation is not quoted', () => {
@@ -63,8 +63,8 @@ test('an exception from long before a violation is not quoted', () => {
     started()
       .write('one', { process: 0, from: 50_000, to: 50_010 })
       .read(null, { process: 1, from: 51_000, to: 51_010 });
-  expect(screenOf(run(), { n1: panic(1_000) })?.exception).toBeUndefined();
-  expect(screenOf(run(), { n1: panic(50_500) })?.exception).toBeDefined();
+  expect(screenOf(run(), { n1: panic(1_000) }).exception).toBeUndefined();
+  expect(screenOf(run(), { n1: panic(50_500) }).exception).toBeDefined();
 });
 
 const lostTerm = (): RunBuilder =>
@@ -76,8 +76,9 @@ const lostTerm = (): RunBuilder =>
 
 test('a later failed start of another node is only listed', () => {
   const value = { reason: 'exited', message: 'n3 exited.', output: panic(50_000) };
-  const { others, headline, exception, steps, facts } =
-    screenOf(lostTerm().observe(50_000, { f: 'start-failed', node: 'n3', value })) ?? {};
+  const { others, headline, exception, steps, facts } = screenOf(
+    lostTerm().observe(50_000, { f: 'start-failed', node: 'n3', value }),
+  );
   expect(headline).toContain('n2');
   expect(JSON.stringify({ exception, steps, facts })).not.toMatch(/n3|panic/);
   expect(others).toContainEqual(expect.stringMatching(/^alive/));
@@ -87,8 +88,10 @@ test('a term that was lost long before a write is not part of its explanation', 
   const run = lostTerm()
     .write('one', { process: 0, from: 30_000, to: 30_010 })
     .read(null, { process: 1, from: 31_000, to: 31_010 });
-  const { others, steps, facts } = screenOf(run) ?? {};
-  expect(JSON.stringify({ steps, facts })).not.toMatch(/n2|term/);
+  const { others, steps, facts } = screenOf(run);
+  // The severity is that of the whole run, including its other failures.
+  const explanation = facts?.filter(([label]) => label !== 'severity');
+  expect(JSON.stringify({ steps, explanation })).not.toMatch(/n2|term/);
   expect(others).toContainEqual(expect.stringMatching(/^status-promises/));
 });
 
@@ -110,7 +113,7 @@ test.each([
   expect(exceptionRows(runOutput({ ...judgement, facts }, smallRunInfo)).length > 0).toBe(isQuoted);
 });
 
-const textsOf = (run: RunBuilder): string[] => screenOf(run)?.steps?.map(({ text }) => text) ?? [];
+const textsOf = (run: RunBuilder): string[] => screenOf(run).steps?.map(({ text }) => text) ?? [];
 const killed = (...which: string[]) => expect.stringContaining(crashText('kill', which).en);
 const miss = { process: 1, from: 3_000, to: 3_010, node: 'n3' };
 
@@ -185,7 +188,7 @@ test('a fault that is slow to inject and to heal is shown from its start to its 
   const stages = { begins: 1_000, 'in-force': 1_800, ends: 1_801, over: 2_500 } as const;
   for (const stage of ['begins', 'in-force', 'ends', 'over'] as const)
     run.stage(stages[stage], 'p', stage, { kind: 'pause', target: 'n2' }, { nodes: ['n2'] });
-  expect(screenOf(run.read(null, miss))?.steps?.[0]).toMatchObject({
+  expect(screenOf(run.read(null, miss)).steps?.[0]).toMatchObject({
     label: '1 s',
     text: expect.stringMatching(/n2.*1\.80? s.*2\.50? s/),
   });
@@ -199,7 +202,7 @@ test('different states are explained with the last crash of each node, however l
     .life(400, 'n1', 'up', 2)
     .status(50_000, 'n2', { appliedIndex: 7, appliedHash: 'aa' })
     .status(50_100, 'n3', { appliedIndex: 7, appliedHash: 'bb' }, { life: 2 });
-  const keys = screenOf(run)?.steps?.filter(({ isKey }) => isKey === true);
+  const keys = screenOf(run).steps?.filter(({ isKey }) => isKey === true);
   expect(keys?.map(({ text }) => text)).toEqual([
     killed('n3'),
     expect.stringMatching(/^n2 reports/),
@@ -217,7 +220,7 @@ test('a stall of a store shows the pending addition, and not the spare that it n
   for (const node of ['n1', 'n4']) run.life(200, node, 'down', 1).life(300, node, 'up', 2);
   const judgement = judge(stalled(run).phase(60_000, 'stop').build());
   const facts = { ...judgement.facts, guarantees: { ...judgement.facts.guarantees, runsAsNonMember: false } };
-  expect(runFailure({ ...judgement, facts }, smallRunInfo)?.steps?.map(({ text }) => text)).toEqual([
+  expect(runFailure({ ...judgement, facts }, smallRunInfo).steps?.map(({ text }) => text)).toEqual([
     expect.stringMatching(/n4.*voters.*unknown/),
     expect.stringMatching(/kills n1, and it/),
     expect.stringContaining('stops waiting'),
@@ -233,7 +236,7 @@ const missAfterSnapshot = (): RunBuilder =>
     .read(null, miss);
 
 test('an inferred rule stays in the results, but the screen does not name it', () => {
-  const { headline, facts } = screenOf(missAfterSnapshot()) ?? {};
+  const { headline, facts } = screenOf(missAfterSnapshot());
   expect(JSON.stringify({ headline, facts })).not.toContain('snapshot');
   expect(judge(missAfterSnapshot().build()).cause?.rule).toBe('snapshots-are-whole');
 });
@@ -243,7 +246,7 @@ test('a screen follows the first key that failed, without the rule of another', 
     .write('two', { process: 2, from: 50, to: 60, key: 'first' })
     .read(null, { process: 2, from: 70, to: 80, key: 'first', node: 'n3' })
     .readBack(65, 4_000, 'n3');
-  const { headline, steps, facts } = screenOf(run) ?? {};
+  const { headline, steps, facts } = screenOf(run);
   expect(headline).toMatch(/^2 acknowledged/);
   expect(steps?.[0]?.text).toContain('first');
   expect(JSON.stringify({ steps, facts })).not.toMatch(/\bx\b|§/);
@@ -253,7 +256,7 @@ test('different hashes are the headline, with the install that came before them'
   const run = started()
     .status(100, 'n2', { appliedIndex: 7, appliedHash: 'aa' })
     .status(200, 'n3', { appliedIndex: 7, appliedHash: 'bb', snapshotsInstalled: 1 });
-  const { headline, steps } = screenOf(run) ?? {};
+  const { headline, steps } = screenOf(run);
   expect(headline).toMatch(/n2 and n3.* 7/);
   expect(steps?.[0]?.text).toBe(nodeChange('installed', 'n3').sentence.en);
 });
@@ -262,7 +265,7 @@ test('a rule that was inferred from an earlier finding is not quoted', () => {
   const run = lostWrite()
     .status(100, 'n2', { appliedIndex: 1, appliedHash: 'aa' })
     .status(100, 'n3', { appliedIndex: 1, appliedHash: 'bb' });
-  expect(screenOf(run)?.facts?.map(([label]) => label)).not.toContain('rule');
+  expect(screenOf(run).facts?.map(([label]) => label)).not.toContain('rule');
 });
 
 test.each([
@@ -273,7 +276,7 @@ test.each([
   [`a${'🙂'.repeat(99)}z`, `a${'🙂'.repeat(15)}…${'🙂'.repeat(7)}z (101 characters)`],
 ])('shows an unusual key and value legibly (%#)', (text, shown) => {
   const run = started().write(text, { process: 0, from: 100, to: 110, key: text });
-  const { headline, steps } = screenOf(run.read(null, { ...miss, key: text })) ?? {};
+  const { headline, steps } = screenOf(run.read(null, { ...miss, key: text }));
   expect(headline).toContain(` ${shown} `);
   expect(steps?.[0]?.text).toContain(`${shown} to ${shown}`);
 });

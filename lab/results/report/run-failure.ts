@@ -1,13 +1,15 @@
-/** Describes a failed run for the terminal. */
+/** Explains a run that did not pass. The terminal, the pages, JUnit, JSON and the testkit all show this screen. */
 import { isFailure } from '../../check/check-result.ts';
 import type { Evidence } from '../../check/evidence.ts';
 import { reportedJudgement } from '../../check/expected/compare-run.ts';
 import type { Facts } from '../../check/facts/facts.ts';
+import { scenarioOutcomes } from '../../check/facts/scenarios.ts';
 import { declareLocalReads } from '../../check/harms/harm.ts';
 import { isLinearizability } from '../../check/properties/linearizable-writes.ts';
-import { isSubCheck } from '../../check/property.ts';
+import { isSubCheck, type PropertyResult } from '../../check/property.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { buildStory, failureToExplain } from '../../explain/story/build-story.ts';
+import { impactOfRun } from '../../explain/story/run-impact.ts';
 import { describeLocation, leadRows } from '../../explain/story/source-story.ts';
 import type { Story } from '../../explain/story/story.ts';
 import type { Language } from '../../explain/story/text.ts';
@@ -16,12 +18,14 @@ import { titleOfCheck } from './check-titles.ts';
 import { comparisonRows } from './comparison.ts';
 import { exitIn, linesWithoutException } from './crash-lines.ts';
 import { describeFailureFaults } from './failure-faults.ts';
-import type { FailureScreen, Row, ScreenStep } from './failure-screen.ts';
-import { storyHeadline } from './headline.ts';
+import { severityRow, type FailureScreen, type Row, type ScreenStep } from './failure-screen.ts';
+import { headline, storyHeadline } from './headline.ts';
 import { runOutput, withNodeOutput } from './node-output.ts';
 import { relatedTo } from './related-exceptions.ts';
-import { checkCommand, replayOf, scenarioCommand, testedOf, type RunInfo } from './run-info.ts';
+import { replayOf, testedOf, type RunInfo } from './run-info.ts';
 import { describeScenario } from './failed-scenario.ts';
+import { describeRequests, noteRows, totalRows } from './run-rows.ts';
+import { scenarioGaps } from './scenario-table.ts';
 import { sourceSteps, storySteps } from './story-steps.ts';
 
 const labels = {
@@ -31,27 +35,33 @@ const labels = {
   rule: { en: 'rule', zh: '规则' },
 } as const;
 
-/**
- * Returns undefined if the run did not fail.
- * @param language the language of the headline, the steps and the explanation; the rest is always in English
- */
-export function runFailure(
-  whole: Judgement,
-  info: RunInfo,
-  language: Language = 'en',
-): FailureScreen | undefined {
+/** The pieces of evidence that are shown for an inconclusive property. */
+const reasonsMax = 2;
+
+/** @param language the language of the headline, the steps and the explanation; the rest is always in English */
+export function runFailure(whole: Judgement, info: RunInfo, language: Language = 'en'): FailureScreen {
   const judgement = reportedJudgement(whole);
-  const { properties, facts, comparison } = judgement;
   const story = buildStory(judgement);
-  const explained = failureToExplain(properties);
-  if (story === undefined || explained === undefined) return undefined;
+  const explained = failureToExplain(judgement.properties);
+  return story === undefined || explained === undefined
+    ? undecidedScreen(judgement, info, language)
+    : failureScreen(judgement, info, language, story, explained);
+}
+
+function failureScreen(
+  judgement: Judgement,
+  info: RunInfo,
+  language: Language,
+  story: Story,
+  explained: PropertyResult,
+): FailureScreen {
+  const { properties, facts, comparison } = judgement;
   const { source, reproducer, notes = [] } = info;
   const { evidence } = story;
   const steps = source === undefined ? storySteps(story, language) : sourceSteps(story, source, language);
   const atExit = exitIn(evidence, facts.history);
   // The details of a linearizability violation are client operations, which the steps already show.
   const details = isLinearizability(explained.name) ? [] : (evidence.details ?? []);
-  const replay = replayOf(info);
   const screen: FailureScreen = {
     headline: storyHeadline(story, source)[language],
     steps,
@@ -63,6 +73,7 @@ export function runFailure(
       ...explanation(story, steps, language),
       ['note', localReadsHint(evidence, facts)],
       ['note', describeScenario(story, judgement, info)],
+      severityRow(impactOfRun(judgement)),
     ],
     others: properties
       .filter((property) => isFailure(property) && property !== explained)
@@ -80,16 +91,43 @@ export function runFailure(
       ['similar', story.isDiagnosisObserved ? (info.known ?? '') : '', 'detail'],
     ],
     node: testedOf(info),
-    replay,
+    replay: replayOf(info),
     report: `${info.directory}/report.html`,
     links: info.playground === undefined ? [] : [['playground', info.playground]],
-    releasedLinks: releasedLinks(info).filter(([, text]) => text !== '' && text !== replay),
   };
   return withNodeOutput(screen, {
     ...runOutput(judgement, info),
     atExit,
     isRelated: relatedTo(story, explained, facts),
   });
+}
+
+/** Explains why a run has no verdict. */
+function undecidedScreen(judgement: Judgement, info: RunInfo, language: Language): FailureScreen {
+  // After a failure of the lab, the other checks prove nothing, and would scroll its cause off the screen.
+  const isError = judgement.verdict === 'error';
+  const open = judgement.properties.filter((each) => (isError ? isFailure(each) : each.outcome !== 'passed'));
+  const gaps = scenarioGaps(scenarioOutcomes(judgement.facts)).map((gap): Row => ['scenarios', gap]);
+  const screen: FailureScreen = {
+    verdict: isError ? 'error' : 'undecided',
+    headline: headline(judgement)[language],
+    output: open.flatMap(({ evidence }) => evidence[0]?.details ?? []),
+    facts: open.map(reasonRow),
+    counts: isError ? [] : [['requests', describeRequests(judgement)], ...totalRows(judgement), ...gaps],
+    notes: noteRows(judgement, info, language),
+    node: testedOf(info),
+    replay: info.replay,
+    report: `${info.directory}/report.html`,
+    links: [],
+  };
+  // An exception may explain why the run proved nothing.
+  return isError ? screen : withNodeOutput(screen, runOutput(judgement, info));
+}
+
+function reasonRow({ name, outcome, evidence }: PropertyResult): Row {
+  const reasons = evidence.slice(0, reasonsMax).map(({ summary }) => summary);
+  const more = evidence.length > reasonsMax ? ` The report has ${evidence.length - reasonsMax} more.` : '';
+  return ['reason', `${titleOfCheck(name)}: ${reasons.join(' ') || outcome}${more}`];
 }
 
 /** Names the adapter's field after a stale read that it would allow. */
@@ -104,8 +142,8 @@ function localReadsHint({ harm, events }: Evidence, { guarantees, history }: Fac
 
 /** Says each fact once: what the headline or a step has said is left out. */
 function explanation(story: Story, steps: readonly ScreenStep[], language: Language): Row[] {
-  const { headline, evidence, expected, correctBehaviour: rule } = story;
-  const said = [headline[language], ...steps.map(({ text }) => text)];
+  const { evidence, expected, correctBehaviour: rule } = story;
+  const said = [story.headline[language], ...steps.map(({ text }) => text)];
   const violation = story.faultyBehaviour?.[language];
   const isViolation = violation !== undefined && evidence.summary.includes(violation.slice(0, -1));
   const observed = language === 'en' && !isViolation ? evidence.summary : '';
@@ -136,14 +174,4 @@ function countRows({ properties, skipped, notJudged }: Judgement): Row[] {
   })
     .filter(([, text]) => text !== '')
     .map(([label, text]) => [label, text, 'detail']);
-}
-
-function releasedLinks(info: RunInfo): Row[] {
-  const { reproducer, replay } = info;
-  return [
-    ['shrunk', scenarioCommand(info) ?? ''],
-    ['single node', reproducer?.again ?? ''],
-    ['rerun', replay ?? ''],
-    ['recheck', replay === undefined ? checkCommand(info) : ''],
-  ];
 }

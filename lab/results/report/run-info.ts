@@ -81,10 +81,6 @@ export const reproducerInfo = z.object({
 });
 export type ReproducerInfo = Readonly<z.infer<typeof reproducerInfo>>;
 
-export function scenarioCommand({ shrunkScenario: shrunk }: RunInfo): string | undefined {
-  return shrunk !== undefined && 'text' in shrunk ? shrunk.replay : undefined;
-}
-
 /** Returns the scenario, if that is the reproducer. Virtual time and a user's workload need the whole plan. */
 export function reproducingScenario({
   cluster,

@@ -5,10 +5,8 @@ import type { SourceStep, SourceStory } from '../../explain/story/source-story.t
 import { renderHtml } from './html.ts';
 import { renderResults } from './results.ts';
 import type { RunInfo } from './run-info.ts';
-import { renderFailure } from './render-failure.ts';
-import { runFailure } from './run-failure.ts';
-import { renderSummary } from './summary.ts';
 import { smallRun, smallRunInfo } from './testdata/small-run.ts';
+import { terminalText } from './testdata/terminal-text.ts';
 import { viewIn } from './testdata/views.ts';
 
 const failed = judge(smallRun({ stale: true }));
@@ -30,9 +28,7 @@ const source: SourceStory = {
 
 function summaryOf(extra: Partial<RunInfo>, judgement = failed): string {
   const info = { ...smallRunInfo, replay: 'raft-lab replay store/failed.scenario', ...extra };
-  const failure = runFailure(judgement, info);
-  if (failure !== undefined) return `${renderFailure(failure)}\n`;
-  return renderSummary(judgement, renderResults(judgement, info), info, {});
+  return terminalText(judgement, info).trimStart();
 }
 
 describe('a failure with source lines', () => {

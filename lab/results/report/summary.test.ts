@@ -5,8 +5,8 @@ import { expectGolden } from '../../support/testing/golden.ts';
 import { renderHtml } from './html.ts';
 import { renderResults } from './results.ts';
 import { interruptedNote, type RunInfo } from './run-info.ts';
-import { renderSummary } from './summary.ts';
 import { smallRun, smallRunInfo } from './testdata/small-run.ts';
+import { terminalText } from './testdata/terminal-text.ts';
 import { rowsOf } from './wrapped.ts';
 
 const whole = judge(smallRun({ stale: false }));
@@ -17,7 +17,7 @@ const notes = Array.from({ length: 12 }, (_, at) => `Note ${at}${' is long'.repe
 function shown(judgement: Judgement, more: Partial<RunInfo>) {
   const info = { ...smallRunInfo, ...more };
   const results = renderResults(judgement, info);
-  const text = renderSummary(judgement, results, info, {}).trimEnd();
+  const text = terminalText(judgement, info).trimEnd();
   return { text, rows: rowsOf(text, 100).length, html: renderHtml(judgement, results, info), results };
 }
 

@@ -169,5 +169,5 @@ async function store(
   await replaceFile(file, `# ${harm.seen}\n${scenario.text}`);
   const steps = numberedSteps(events);
   const replay = replayOfFile(file, node.spec, context);
-  return { steps, location, recording, outputPath, replay, releasedLinks: [['scenario', file]] };
+  return { steps, location, recording, outputPath, replay };
 }

@@ -37,7 +37,7 @@ function asShrunk({ facts, ...judgement }: Judgement): Judgement {
 /** Returns the evidence, and the crashes and cuts between a client's operations, that the shortest screen lacks. */
 function omittedOnScreen(judgement: Judgement, story: Story): string[] {
   const screen = runFailure(judgement, smallRunInfo);
-  const text = screen === undefined ? '' : renderFailure(screen, { lines: 0 }).replaceAll(/\s+/g, ' ');
+  const text = renderFailure(screen, { lines: 0 }).replaceAll(/\s+/g, ' ');
   const isShown = ({ sentence }: StoryStep): boolean => text.includes(sentence.en);
   const { plan } = judgement.facts;
   const concernsAll = story.key !== undefined && plan.nodes.length === plan.voters.length;

@@ -1,5 +1,5 @@
 /** Renders the report of a call of `verify`: its stages, findings and scenarios, and what it did not test. */
-import type { CheckResult, Outcome } from '../../check/check-result.ts';
+import { remarkOn, type CheckResult, type Outcome } from '../../check/check-result.ts';
 import { severityLabels } from '../../check/rules/impacts.ts';
 import { additionsHtml } from '../../results/report/additions.ts';
 import { comparisonCss, comparisonHtml } from '../../results/report/comparison.ts';
@@ -10,7 +10,6 @@ import { styleSheets } from '../../results/report/page-script.ts';
 import { scenarioTable } from '../../results/report/tables.ts';
 import { folded } from '../../results/report/viewer.ts';
 import type { VerifyRecord } from '../../results/run-store/stored-verify.ts';
-import { describeSkip } from '../../support/check-outcome.ts';
 import { countOf } from '../../support/count-of.ts';
 import { markup, nothing, stacked, type Markup } from '../../support/escape.ts';
 import { describeRelated } from '../findings.ts';
@@ -123,19 +122,6 @@ function stageRow(stage: EndedStage, urlOf: UrlOf): Markup {
 
 function checkRow(check: CheckResult): Markup {
   return markup`<li><b class="${styles[check.outcome]}">${check.outcome}</b> <code>${check.name}</code> <span class="soft">${remarkOn(check)}</span></li>`;
-}
-
-function remarkOn(check: CheckResult): string {
-  switch (check.outcome) {
-    case 'passed':
-      return check.advice ?? '';
-    case 'failed':
-      return check.isExpected === true ? `Expected failure: ${check.seen}` : check.seen;
-    case 'skipped':
-      return describeSkip(check);
-    case 'inconclusive':
-      return check.reason;
-  }
 }
 
 function findingCard(finding: Finding, number: number, url: string | undefined): Markup {

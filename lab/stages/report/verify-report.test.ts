@@ -9,8 +9,8 @@ import { judge } from '../../check/verdict.ts';
 import { markdownText } from '../../results/report/markdown.ts';
 import { outcomeLines, passLines } from '../../results/report/outcome-screen.ts';
 import { renderFailure } from '../../results/report/render-failure.ts';
-import { renderSummary } from '../../results/report/summary.ts';
 import { smallRun, smallRunInfo } from '../../results/report/testdata/small-run.ts';
+import { terminalText } from '../../results/report/testdata/terminal-text.ts';
 import { verifyFoldersMax } from '../../results/run-store/stored-verify.ts';
 import { runsPage } from '../../results/serve/runs-page.ts';
 import { startServer } from '../../results/serve/server.ts';
@@ -119,10 +119,7 @@ test.each(['pass', 'fail', 'undecided'])('a run with the verdict %s has one head
   const info = { ...smallRunInfo, directory: await storeRun(out, 'run', run) };
   const { screen, evidence } = await reportRun(judgement, info, {});
   expect(evidence.results.verdict).toBe(verdict);
-  const terminal =
-    screen && verdict === 'fail'
-      ? renderFailure(screen)
-      : renderSummary(judgement, evidence.results, info, {});
+  const terminal = screen === undefined ? terminalText(judgement, info) : renderFailure(screen);
   await expectHeadline(terminal, 'run', 'report.html');
   if (verdict === 'pass') expect(await read('run/summary.md')).toMatch(/^Not tested: .*power cuts/m);
 });

@@ -4,7 +4,7 @@ import { formatCause } from '../../check/violation-formats.ts';
 import { catalogue } from '../../conformance/api/catalogue.ts';
 import { knownCases } from '../../conformance/cases/all-cases.ts';
 import { smallRun, smallRunInfo } from '../../results/report/testdata/small-run.ts';
-import { findingOfRun } from '../../stages/run-finding.ts';
+import { findingOfRun } from '../../stages/run-result.ts';
 import { readSteps } from './steps.ts';
 import { failureOf, teachingStep } from './teaching-step.ts';
 import { raftRuleNames } from '../../check/rules/rules.ts';

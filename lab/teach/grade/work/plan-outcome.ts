@@ -1,6 +1,7 @@
 /** Converts a run into an outcome, by the properties that judge its plan. */
 import { eventsOn } from '../../../results/report/failure-screen.ts';
-import { runScreen, type CheckedRun } from '../../../stages/run-result.ts';
+import { runFailure } from '../../../results/report/run-failure.ts';
+import type { CheckedRun } from '../../../stages/run-result.ts';
 import type { StageResult } from '../../../stages/result.ts';
 import type { PlanEvidence } from '../../../stages/selection/plan-stage.ts';
 import type { PlanTest } from '../rubric-tests/rubric-test.ts';
@@ -33,7 +34,7 @@ export function explained(
   { judgement, info }: Pick<CheckedRun, 'judgement' | 'info'>,
 ): JobFinding[] {
   const line = info.source?.location;
-  const events = eventsOn(runScreen(judgement, info, 'en'));
+  const events = eventsOn(runFailure(judgement, info, 'en'));
   return findings.map((finding, at) =>
     at === 0 ? { ...finding, ...storedLocation(line), ...(events.length > 0 && { events }) } : finding,
   );

@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
-import type { Concern } from '../check/check-result.ts';
-import { resultOf } from '../check/testdata/results.ts';
-import { judge } from '../check/verdict.ts';
-import { formatCause } from '../check/violation-formats.ts';
-import type { RaftRuleName } from '../check/rules/rules.ts';
-import { smallRun, smallRunInfo } from '../results/report/testdata/small-run.ts';
-import { findingOfRun } from './run-finding.ts';
+import type { Concern } from '../../check/check-result.ts';
+import { resultOf } from '../../check/testdata/results.ts';
+import { judge } from '../../check/verdict.ts';
+import { formatCause } from '../../check/violation-formats.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
+import { smallRun } from '../../results/report/testdata/small-run.ts';
+import { impactOfRun } from './run-impact.ts';
 
 const judgement = judge(smallRun({ stale: true }));
 
@@ -21,5 +21,5 @@ test.each<[string, Concern, RaftRuleName, string]>([
 ])('a failure of %s (%s) with the diagnosis %s has the severity %s', (name, concern, rule, severity) => {
   const cause = formatCause(rule, { node: 'n1', atNs: 0, says: '' });
   const failed = { ...judgement, properties: [resultOf(name, 'fail', concern)], cause };
-  expect(findingOfRun(failed, smallRunInfo).severity).toBe(severity);
+  expect(impactOfRun(failed).severity).toBe(severity);
 });
