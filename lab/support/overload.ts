@@ -240,3 +240,8 @@ export async function confirm<Result>(
  * the nodes time to recover from it.
  */
 export const longLimit = { msMin: 60_000, afterStallMs: 5_000 };
+
+/** @param event a clause, such as "the build ran out of time" */
+export function describeOverload(event: string): string {
+  return `The machine was overloaded when ${event}. Reduce its load and try again.`;
+}

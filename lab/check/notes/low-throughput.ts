@@ -8,7 +8,7 @@ import type { Operation } from '../../formats/history/operations.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
 import { nsPerMs } from '../format.ts';
-import { workloadSpan } from '../starvation.ts';
+import { workloadSpan } from '../properties/starvation.ts';
 
 /**
  * Throughput is low if it is below this fraction of the plan's request rate. It is low, so that ordinary variation

@@ -2,7 +2,7 @@
 import { features, type Feature } from '../../formats/plan/features.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { Facts } from '../facts/facts.ts';
-import { responseTimesDuringFaults, starvation } from '../starvation.ts';
+import { responseTimesDuringFaults, starvation } from '../properties/starvation.ts';
 
 /** The size of the default run, for which alone the estimate holds. */
 const defaultVoters = 5;

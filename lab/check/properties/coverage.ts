@@ -33,7 +33,6 @@ import { injectedSteps, type StepTimes } from '../facts/steps.ts';
 import { inconclusive, type PropertyFinding } from '../finding.ts';
 import { listed } from '../format.ts';
 import { notApplicable, property, type SkippedCheck } from '../property.ts';
-import { starvation } from '../starvation.ts';
 import {
   adviceOn,
   describeRequirement,
@@ -41,6 +40,7 @@ import {
   skippedDiskRequirements,
 } from './coverage-requirements.ts';
 import { sum } from '../../support/sum.ts';
+import { starvation } from './starvation.ts';
 
 export interface CoverageCount {
   readonly name: string;

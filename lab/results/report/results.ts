@@ -4,7 +4,7 @@
 import { reportedJudgement } from '../../check/expected/compare-run.ts';
 import { scenarioOutcomes } from '../../check/facts/scenarios.ts';
 import { powerEstimate } from '../../check/notes/power-estimate.ts';
-import { responseTimesDuringFaults } from '../../check/starvation.ts';
+import { responseTimesDuringFaults } from '../../check/properties/starvation.ts';
 import { survivedIn } from '../../check/survived.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import type { Operation } from '../../formats/history/operations.ts';

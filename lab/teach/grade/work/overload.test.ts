@@ -8,7 +8,6 @@ import { checksIn } from '../../../conformance/api/doctor.ts';
 import { FaultyCluster, type Fault } from '../../../conformance/api/testdata/faulty-cluster.ts';
 import type { BuiltNode } from '../../../hosts/choose-cluster.ts';
 import { apiStage } from '../../../conformance/api/api-stage.ts';
-import { despiteOverload, type Load } from '../../../stages/overload.ts';
 import { contractOutcome } from './contract-outcome.ts';
 import { gradedCases } from '../testdata/graded-cases.ts';
 import { testbedOf } from '../../../stages/testbed/testbed-of.ts';
@@ -96,18 +95,3 @@ test.each([
     expect(attempts).toBe(expected);
   },
 );
-
-const idle: Load = { ms: 1_000, cpuWaitMs: 0, stalledMs: 0 };
-const busy = { ...idle, cpuWaitMs: 900 };
-const stalled = { ...idle, stalledMs: 300 };
-
-test.each([
-  ['counts on an idle machine', [idle], 1],
-  ['is retried with longer limits on a busy machine', [busy, busy], 3],
-  ['is inconclusive if the lab stalls again', [stalled, stalled], 'overloaded'],
-])('a timeout %s', async (_, loads, expected) => {
-  const result = await despiteOverload((factor) =>
-    Promise.resolve({ result: factor, timeouts: loads.splice(0, 1) }),
-  );
-  expect(result).toBe(expected);
-});

@@ -3,6 +3,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Manifest } from '../../../formats/manifest.ts';
 import { buildLimits, type BuildEnd } from '../../../hosts/build-watch.ts';
+import { startLoadMeter } from '../../../os/machine-load.ts';
+import { confirm, describeOverload } from '../../../support/overload.ts';
 import { readHelpers } from '../../sources/helper-files.ts';
 import { whyNotStarted } from '../../../hosts/project/limited-command.ts';
 import { starterProject, type StarterProject } from '../../sources/plumbing.ts';
@@ -13,7 +15,6 @@ import { sourcesIn } from '../../raftgo/course-folder.ts';
 import { whyGoFailed } from '../../raftgo/go-environment.ts';
 import { persisterLimitIn } from '../../raftgo/own-persister.ts';
 import { writeBridgeInto } from '../../raftgo/write-bridge.ts';
-import { describeOverload, despiteOverload, startLoadMeter } from '../../../stages/overload.ts';
 import { LabError } from '../../../support/lab-error.ts';
 import { makeFolder, makeFoldersWritable } from '../../../support/make-folder.ts';
 import { redactArguments } from '../../../support/secrets.ts';
@@ -49,16 +50,17 @@ export async function prepare(
   folders: TaskFolders,
   signal: AbortSignal,
 ): Promise<JobOutcome> {
-  const outcome = await despiteOverload(async (factor) => {
+  const { result, isInconclusive } = await confirm(async (factor) => {
     const buildSeconds = task.buildSeconds * factor;
     using meter = startLoadMeter();
     const result = await prepareOnce({ ...task, buildSeconds }, folders, signal);
     const load = meter.lap();
-    return { result, timeouts: result.verdict === 'fail' && load.ms >= buildSeconds * 1_000 ? [load] : [] };
-  });
-  return outcome === 'overloaded'
+    const hasTimedOut = result.verdict === 'fail' && load.ms >= buildSeconds * 1_000;
+    return { result, timingFailures: hasTimedOut ? [{ kind: 'timeout', load }] : [] };
+  }, 'longer-limits');
+  return isInconclusive
     ? inconclusiveOutcome('build', describeOverload('the build ran out of time'))
-    : outcome;
+    : result;
 }
 
 /** A starter that cannot be simulated inside the lab's plumbing may need its own, so it is built as it was submitted. */

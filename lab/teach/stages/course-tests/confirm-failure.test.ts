@@ -1,6 +1,6 @@
 import { tmpdir } from 'node:os';
 import { expect, test } from '@jest/globals';
-import type { LoadMeter } from '../../../stages/overload.ts';
+import type { LoadMeter } from '../../../os/machine-load.ts';
 import { testLimits } from '../../raftgo/go-test/test-limits.ts';
 import { confirmInRealTime } from './confirm-failure.ts';
 import type { TestPrograms } from './test-programs.ts';

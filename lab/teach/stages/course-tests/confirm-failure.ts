@@ -1,11 +1,11 @@
 /** Decides whether a failed test is the code's failure, or could be due to the lab's delays or a busy machine. */
+import { startLoadMeter, type LoadMeter } from '../../../os/machine-load.ts';
 import { runTest, type TestProgram } from '../../raftgo/go-test/run-test.ts';
 import { searchSeeds, type FailedSeeds, type Tally } from '../../raftgo/go-test/search-seeds.ts';
 import { testLimits } from '../../raftgo/go-test/test-limits.ts';
 import type { TestEnd } from '../../raftgo/go-test/test-output.ts';
 import { seedMax } from '../../../support/seed-max.ts';
 import { limitFactorMax, wasOverloaded } from '../../../support/overload.ts';
-import { startLoadMeter, type LoadMeter } from '../../../stages/overload.ts';
 import { isObstacle, type TestPrograms } from './test-programs.ts';
 
 /** A failure that was not confirmed has the outcome `inconclusive`. */

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { coverage } from './properties/coverage.ts';
-import { RunBuilder } from './testdata/run-builder.ts';
+import { coverage } from './coverage.ts';
+import { RunBuilder } from '../testdata/run-builder.ts';
 
 /**
  * Builds a run with a 20-second fault phase. A read succeeds at each of the given times, and 200 more succeed

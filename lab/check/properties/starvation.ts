@@ -3,17 +3,17 @@
  * tested. Such a run is inconclusive rather than failed, because a slow machine may be the cause. Outages
  * that are the nodes' fault are reported by the property `available`.
  */
-import { isQuorum } from '../formats/history/configurations.ts';
-import { loadDuring, wasOverloadedByOthers } from '../formats/history/delays.ts';
-import { isScripted } from '../formats/history/operations.ts';
-import { wasOverloaded } from '../support/overload.ts';
-import { impairsNodes } from '../formats/plan/plan.ts';
-import { graceNs } from './facts/fault-free.ts';
-import type { Facts } from './facts/facts.ts';
-import type { Span } from './facts/periods.ts';
-import { injectedSteps } from './facts/steps.ts';
-import { inconclusive, overloaded, type PropertyFinding } from './finding.ts';
-import { seconds } from './format.ts';
+import { isQuorum } from '../../formats/history/configurations.ts';
+import { loadDuring, wasOverloadedByOthers } from '../../formats/history/delays.ts';
+import { isScripted } from '../../formats/history/operations.ts';
+import { wasOverloaded } from '../../support/overload.ts';
+import { impairsNodes } from '../../formats/plan/plan.ts';
+import { graceNs } from '../facts/fault-free.ts';
+import type { Facts } from '../facts/facts.ts';
+import type { Span } from '../facts/periods.ts';
+import { injectedSteps } from '../facts/steps.ts';
+import { inconclusive, overloaded, type PropertyFinding } from '../finding.ts';
+import { seconds } from '../format.ts';
 
 /**
  * A run is inconclusive if outages fill more than this fraction of the fault phase. Outages that the injected
