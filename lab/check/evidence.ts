@@ -11,7 +11,8 @@ export interface Evidence extends HasDetails {
   readonly summary: string;
   /**
    * The events that prove `summary`, in order, as indexes into the check's record: the history of a run, the
-   * transcript of a test case, or the exchanges of an API check. Empty if the check keeps no record.
+   * transcript of a test case, or the exchanges of an API check. Empty if the check keeps no record, or if the
+   * proof is outside it, as in a run's captured messages.
    */
   readonly events: readonly number[];
   /** The fields that prove the violation in the statuses among these events. By default, `appliedIndex`. */

@@ -16,6 +16,12 @@ export function worstExitCode(codes: readonly ExitCode[]): ExitCode {
   return precedence.find((code) => codes.includes(code)) ?? 0;
 }
 
+const verdicts = ['pass', 'fail', 'fail', 'undecided', 'error'] as const;
+
+export function verdictOfExitCode(code: ExitCode): (typeof verdicts)[number] {
+  return verdicts[code];
+}
+
 export function exitCodeOfChecks(checks: readonly CheckResult[]): ExitCode {
   return worstExitCode(checks.map(exitCodeOfCheck));
 }

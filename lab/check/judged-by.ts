@@ -21,14 +21,6 @@ export const optionalProperties: Readonly<Record<string, string>> = {
   [bypassedLinks]: 'The nodes communicate only through the addresses that the lab gives them.',
 };
 
-/**
- * Returns whether `judgedBy` is the default list, which names all properties. That list varies between
- * releases, so it is recognised by the property `lab`, which only a default list contains.
- */
-export function judgesByAll(judgedBy: readonly string[]): boolean {
-  return judgedBy.includes('lab');
-}
-
 interface Selected {
   readonly results: readonly PropertyOrSkip[];
   /** The violations of the other properties. */

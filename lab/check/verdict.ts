@@ -25,7 +25,7 @@ import { labFailure } from './properties/lab-failure.ts';
 import { linearizable } from './properties/linearizable.ts';
 import { messages } from './properties/messages.ts';
 import { membership } from './properties/membership/membership.ts';
-import { exitCodeOfChecks, type ExitCode } from './exit-code.ts';
+import { exitCodeOfChecks, verdictOfExitCode, type ExitCode } from './exit-code.ts';
 import type { Comparison } from './expected/expected-failures.ts';
 import { factsOf, type Facts, type Run } from './facts/facts.ts';
 import type { Property, PropertyResult } from './property.ts';
@@ -107,7 +107,7 @@ const properties: Readonly<Record<string, readonly [property: Property, descript
   lab: [labFailure, 'The lab itself carried out the plan without an error.'],
 };
 
-/** The properties that only some workloads have. The digest of a rubric covers `propertyNames`, which omits them. */
+/** The properties that only some workloads have. `propertyNames`, the default list of a rubric, omits them. */
 const workloadProperties: Readonly<
   Record<string, readonly [Property, description: string, applies: (facts: Facts) => boolean]>
 > = {
@@ -198,11 +198,8 @@ function selectedCause(
   return causeOf(facts, [...ranked, ...ignored.filter(({ name }) => name === 'messages')]);
 }
 
-/** By exit code. */
-const verdicts = ['pass', 'fail', 'fail', 'undecided', 'error'] as const;
-
 /** Returns the verdict and exit code of the most severe result. */
 export function overall(results: readonly CheckResult[]): Pick<Judgement, 'verdict' | 'exitCode'> {
   const exitCode = exitCodeOfChecks(results);
-  return { verdict: verdicts[exitCode], exitCode };
+  return { verdict: verdictOfExitCode(exitCode), exitCode };
 }

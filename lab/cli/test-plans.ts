@@ -9,7 +9,7 @@ import { exitCodeOf, outcomeOf, type StageResult } from '../stages/result.ts';
 import type { CheckedRun } from '../stages/run-result.ts';
 import { verdictOf, type EndedStage, type VerifyOutcome } from '../stages/run-stages.ts';
 import { asOneCheck } from '../stages/selection/one-check.ts';
-import { verdictWords } from '../stages/stage-lines.ts';
+import { verdictWord } from '../stages/stage-lines.ts';
 import { removeStageReports, summaryFile, verifyFile, writeCiReports } from '../stages/stage-reports.ts';
 import { usage } from '../support/lab-error.ts';
 
@@ -69,7 +69,7 @@ export async function testPlans<File extends { readonly file: string }>(
   await writeVerifyReport(runner.out, runner.node, verdictOf(stages), copies);
   const width = Math.max(...plans.map(({ file }) => file.length));
   const lineOf = (stage: EndedStage): string =>
-    `${verdictWords[exitCodeOf(stage)].padEnd(9)}  ${stage.name.padEnd(width)}  ${stage.summary}`;
+    `${verdictWord(exitCodeOf(stage)).padEnd(9)}  ${stage.name.padEnd(width)}  ${stage.summary}`;
   const passed = stages.filter((stage) => exitCodeOf(stage) === 0).length;
   runner.logLine(
     runner.signal.aborted

@@ -1,5 +1,6 @@
 /** Formats the line of a stage, and the sentences about a verdict that the terminal and the reports share. */
 import type { Outcome } from '../check/check-result.ts';
+import { verdictOfExitCode, type ExitCode } from '../check/exit-code.ts';
 import { commonTopics, withStandingLimits } from '../check/untested.ts';
 import { passCaveats } from '../results/report/pass-caveats.ts';
 import { terminalStyle, type TerminalOptions } from '../results/report/terminal-style.ts';
@@ -7,8 +8,9 @@ import { countOf } from '../support/count-of.ts';
 import { countExpected, outcomeOf, skippedChecks, type StageResult } from './result.ts';
 import type { EndedStage, VerifyOutcome } from './run-stages.ts';
 
-/** By exit code. */
-export const verdictWords = ['PASS', 'FAIL', 'FAIL', 'UNDECIDED', 'ERROR'] as const;
+export function verdictWord(code: ExitCode): string {
+  return verdictOfExitCode(code).toUpperCase();
+}
 
 const marks = {
   passed: ['green', '✓'],

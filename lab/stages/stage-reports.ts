@@ -1,7 +1,6 @@
 /** Writes the reports of stages: `junit.xml` with every check, and `summary.md` for a CI job. */
 import { join } from 'node:path';
 import { comparisonMarkdown } from '../results/report/comparison.ts';
-import { screenToJson } from '../results/report/failure-screen.ts';
 import { heldMarkdown } from '../results/report/held.ts';
 import { codeBlock, markdownDocument, markdownText } from '../results/report/markdown.ts';
 import { renderFailure } from '../results/report/render-failure.ts';
@@ -9,22 +8,14 @@ import { skipLines } from '../results/report/skips.ts';
 import { removeLabFiles } from '../support/lab-files.ts';
 import { replaceFile } from '../support/replace-file.ts';
 import { screenOf } from './findings.ts';
-import {
-  countExpected,
-  failedName,
-  outcomeOf,
-  reportedNotes,
-  skippedChecks,
-  type Finding,
-} from './result.ts';
-import { type VerifyOutcome } from './run-stages.ts';
+import { outcomeOf, reportedNotes, skippedChecks, type Finding } from './result.ts';
+import type { VerifyOutcome } from './run-stages.ts';
 import { failureLines, toJunit, type JunitFormat } from './stage-junit.ts';
-import { notTestedLines, shownBy, untestedSentence, verdictHeadline, verdictWords } from './stage-lines.ts';
-import { storedStageName } from './stage-names.ts';
+import { notTestedLines, shownBy, untestedSentence, verdictHeadline, verdictWord } from './stage-lines.ts';
 
 export const [junitFile, summaryFile] = ['junit.xml', 'summary.md'];
 export const verifyFile = 'verify.html';
-/** The released name of `verifyFile`, for a call with findings. */
+/** The same page as `verifyFile`. It exists only after a call with findings. */
 export const findingsFile = 'findings.html';
 export const failureFile = 'failure.html';
 
@@ -68,7 +59,7 @@ export function toMarkdown(node: string, verdict: VerifyOutcome): string {
     .slice(2)
     .join('\n');
   return markdownDocument([
-    `## ${verdictWords[exitCode]}: ${markdownText(node)}`,
+    `## ${verdictWord(exitCode)}: ${markdownText(node)}`,
     markdownText(verdictHeadline(verdict)),
     exitCode === 0 ? markdownText(untestedSentence(verdict)) : '',
     rows.length === 0 ? '' : ['| stage | outcome | details |', '| --- | --- | --- |', ...rows].join('\n'),
@@ -89,51 +80,4 @@ export function toMarkdown(node: string, verdict: VerifyOutcome): string {
     notTested === '' ? '' : codeBlock(notTested),
     skips.join('\n'),
   ]);
-}
-
-/** Formats the output of `--json`. */
-export function verdictToJson(node: string, { exitCode, stages, findings, screen }: VerifyOutcome): string {
-  const listed = stages.map((stage) => ({
-    name: storedStageName(stage.name),
-    outcome: outcomeOf(stage),
-    summary: stage.summary,
-    failed: failedName(stage),
-    work: stage.work,
-    survived: stage.survived?.counts,
-    expectedFailures: countExpected(stage),
-    items: Object.fromEntries(stage.checks.map(({ name, outcome }) => [storedStageName(name), outcome])),
-    notTested: skippedChecks(stage).map(({ name, reason, remedy }) => ({
-      what: storedStageName(name),
-      reason,
-      remedy,
-    })),
-  }));
-  const bugs = findings.map((finding) => ({
-    ...findingToJson(finding),
-    related: finding.related?.map(findingToJson),
-  }));
-  return JSON.stringify(
-    { exitCode, node, stages: listed, findings: bugs, failure: screenToJson(screen) },
-    undefined,
-    2,
-  );
-}
-
-function findingToJson(finding: Finding): object {
-  const { stage, name, cases, symptom, severity, consequence, location, screen, run, scenario } = finding;
-  const { replay, report } = screen;
-  return {
-    stage: stage && storedStageName(stage),
-    name,
-    cases,
-    symptom,
-    severity,
-    consequence,
-    headline: screen.headline,
-    location,
-    replay,
-    report,
-    run,
-    scenario,
-  };
 }

@@ -14,7 +14,7 @@ import { rowsOf, truncated, wrapped } from './wrapped.ts';
 /** A screen should fit a terminal of 40 lines. The user's command and the next prompt take one each. */
 export const screenLines = 38;
 
-export interface FailureOptions extends TerminalOptions {
+interface FailureOptions extends TerminalOptions {
   /** The budget of terminal rows. Only the proof, and the links that `fitLinks` keeps, can exceed it. */
   readonly lines?: number;
 }

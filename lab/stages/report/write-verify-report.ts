@@ -1,20 +1,12 @@
 /** Writes the report of a call of `verify` into a folder of its own, and as the latest one into the results folder. */
 import { join } from 'node:path';
-import {
-  createVerifyFolder,
-  verifyRecordFile,
-  type VerifyRecord,
-} from '../../results/run-store/stored-verify.ts';
+import { createVerifyFolder, verifyRecordFile } from '../../results/run-store/stored-verify.ts';
 import { replaceFile } from '../../support/replace-file.ts';
-import { outcomeOf } from '../result.ts';
 import type { VerifyOutcome } from '../run-stages.ts';
-import { verdictHeadline } from '../stage-lines.ts';
+import { verdictToRecord } from '../stage-json.ts';
 import { findingsFile, verifyFile } from '../stage-reports.ts';
 import type { EvidenceCopies } from './evidence-copies.ts';
 import { verifyPage } from './verify-page.ts';
-
-/** By exit code. */
-const verdicts = ['pass', 'fail', 'fail', 'undecided', 'error'] as const;
 
 export async function writeVerifyReport(
   store: string,
@@ -22,14 +14,7 @@ export async function writeVerifyReport(
   verdict: VerifyOutcome,
   copies: EvidenceCopies,
 ): Promise<void> {
-  const { exitCode, screen, stages, findings } = verdict;
-  const record: VerifyRecord = {
-    verdict: screen?.verdict ?? verdicts[exitCode],
-    exitCode,
-    node,
-    headline: verdictHeadline(verdict),
-    stages: stages.map((stage) => ({ name: stage.name, outcome: outcomeOf(stage) })),
-  };
+  const record = verdictToRecord(node, verdict);
   const id = await createVerifyFolder(store);
   const folder = join(store, id);
   const pageWith = (prefix: string): string => {
@@ -45,5 +30,5 @@ export async function writeVerifyReport(
   await replaceFile(join(folder, verifyRecordFile), `${JSON.stringify(record, undefined, 2)}\n`);
   const latest = pageWith(`${id}/`);
   await replaceFile(join(store, verifyFile), latest);
-  if (findings.length > 0) await replaceFile(join(store, findingsFile), latest);
+  if (verdict.findings.length > 0) await replaceFile(join(store, findingsFile), latest);
 }

@@ -6,7 +6,7 @@ import {
   type CheckResult,
   type Concern,
 } from '../../check/check-result.ts';
-import { judgesByAll, labProperties } from '../../check/judged-by.ts';
+import { labProperties } from '../../check/judged-by.ts';
 import { isUnmet } from '../../check/properties/coverage.ts';
 import type { PropertyResult } from '../../check/property.ts';
 import { propertyNames, workloadPropertyNames, type Judgement } from '../../check/verdict.ts';
@@ -59,13 +59,14 @@ const nothingApplies: Skip = {
 
 /**
  * A run without violations is skipped if its properties examined nothing, or if `coverage` or a property that was
- * named explicitly could not be checked.
+ * named explicitly could not be checked. A list of all properties, which is a rubric's default, singles out none.
  */
 function passOrSkip({ properties, notJudged }: Judgement, judgedBy: readonly string[]): PlanResult {
   const unchecked = notJudged
     .filter(({ cause }) => cause === 'no-evidence')
     .map((skip) => ({ ...skip, reason: `${skip.name} was not checked: ${skip.reason}` }));
-  const required = unchecked.find((skip) => skip.name === 'coverage' || !judgesByAll(judgedBy));
+  const isNamedExplicitly = !propertyNames.every((property) => judgedBy.includes(property));
+  const required = unchecked.find((skip) => skip.name === 'coverage' || isNamedExplicitly);
   const counts = properties.map((result) =>
     result.outcome === 'passed' && !labProperties.includes(result.name)
       ? Object.fromEntries(

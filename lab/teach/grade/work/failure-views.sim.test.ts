@@ -7,8 +7,8 @@ import { nodesElectLeader, nodesStart } from '../../../conformance/api/checks/st
 import { findNode } from '../../../prepare/find-node.ts';
 import { viewIn } from '../../../results/report/testdata/views.ts';
 import { apiStage } from '../../../conformance/api/api-stage.ts';
-import { verdictToJson } from '../../../stages/stage-reports.ts';
 import { buildVirtualTestbed } from '../../../prepare/build-testbed.ts';
+import { verdictToJson } from '../../../stages/stage-json.ts';
 import { verifyStages } from '../../../stages/verify.ts';
 import { edited, writeSolution } from '../../tutorial/testing/solution.ts';
 import { gradeScenarios } from './run-task.ts';
