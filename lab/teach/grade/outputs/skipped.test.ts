@@ -4,7 +4,6 @@ import { parse } from 'csv-parse/sync';
 import { parse as parseJunit } from 'junit2json';
 import { gradeOf } from '../score/grade.ts';
 import {
-  fail,
   noDisks,
   pass,
   prepared,

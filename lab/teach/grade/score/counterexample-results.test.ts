@@ -1,5 +1,5 @@
 import { beforeAll, expect, test } from '@jest/globals';
-import { type Topic, raftTopics, serviceTopics } from '../../../scenario/topics.ts';
+import { type Topic, serviceTopics } from '../../../scenario/topics.ts';
 import { usualTests } from '../../../sim/stages/select-tests.ts';
 import { dueJob } from '../jobs/due-job.ts';
 import { feedbackOf, lossesOf } from '../outputs/feedback.ts';
@@ -7,7 +7,7 @@ import { publish } from '../outputs/published-grade.ts';
 import { renderSubmissionPage } from '../outputs/submission-page.ts';
 import { reviewedGrade, type ReviewedGrade } from '../review/reviewed-grade.ts';
 import { courseRubric, readRubric, serviceRubrics } from '../rubric/read-rubric.ts';
-import { caseNamesOf, withDigest, type Rubric } from '../rubric/rubric.ts';
+import { caseNamesOf, type Rubric } from '../rubric/rubric.ts';
 import { passed, progressWith } from '../testdata/built-in-grade.ts';
 import { student } from '../testdata/course-class.ts';
 import { pass, progress } from '../testdata/small-class.ts';
