@@ -32,7 +32,6 @@ export default {
         'examples/released/{run,etcd/serializable}.ts',
         'examples/starters/typescript/{node,plumbing/index,simulation/main}.ts',
         'lab/cli/{start,start-command}.cjs',
-        'lab/teach/web/playground/page/node-events.ts',
         'lab/results/report/page/theme-switch.ts',
         'lab/**/main.ts',
         'lab/sim/stages/reference-worker.ts',

@@ -10,8 +10,8 @@ import { runCasesOn, type CaseBatchOptions } from '../conformance/runner/case-ba
 import type { TestResult } from '../conformance/runner/test-result.ts';
 import { TestRunner, type TestTarget } from '../conformance/runner/test-runner.ts';
 import type { RunOptions } from '../stages/checks/run-checks.ts';
-import { realConditions } from './world/conditions.ts';
-import { ReferenceCluster } from './reference/reference-cluster.ts';
+import { singleNodeOptions } from './cluster/sim-cluster.ts';
+import { referenceCluster } from './reference/reference-program.ts';
 
 interface SimulatedNode {
   readonly seed: number;
@@ -31,10 +31,12 @@ interface VirtualSuiteOptions
  * peers.
  */
 export function simulatedSingleNode({ seed, mutant, wrapCluster }: SimulatedNode): TestTarget['open'] {
-  return ({ nodes, voters, heartbeatMs, electionMs, snapshotEntries }) => {
-    const settings = { nodes, voters: nodes.slice(0, voters), heartbeatMs, electionMs, snapshotEntries };
-    const conditions = { ...realConditions, snapshotEntries };
-    const cluster = new ReferenceCluster({ ...settings, seed, mutant, conditions, checksInvariants: false });
+  return (settings) => {
+    const cluster = referenceCluster({
+      ...singleNodeOptions(settings, seed),
+      mutant,
+      checksInvariants: false,
+    });
     return Promise.resolve(wrapCluster?.(cluster) ?? cluster);
   };
 }

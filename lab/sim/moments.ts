@@ -25,7 +25,6 @@ import type { WorldEvent } from './world/world-event.ts';
 export type MomentEvent =
   | WorldEvent
   | ({ readonly kind: 'described' } & Pick<Transmission, 'id' | 'from' | 'to' | 'topic' | 'says'>)
-  | { readonly kind: 'delivered'; readonly id: number }
   | { readonly kind: 'known'; readonly node: string; readonly fields: Partial<NodeMoment> };
 
 /** Number of events between two checkpoints. */
@@ -221,6 +220,9 @@ function advance(frame: Frame, event: MomentEvent, atNs: number): void {
       frame.cuts = event.flows;
       return;
     case 'due':
+    case 'sent-line':
+    case 'printed':
+    case 'inspected':
     case 'trace':
     case 'violation':
       return;

@@ -6,12 +6,13 @@ import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import { generatePlan, planWithoutFaults } from '../formats/plan/generate/generate-plan.ts';
 import { requestedPlan } from '../formats/plan/generate/requested-plan.ts';
 import { generatedKinds, type Plan } from '../formats/plan/plan.ts';
-import { generateConditions, realConditions } from './world/conditions.ts';
-import type { ReferenceClusterOptions } from './reference/reference-cluster.ts';
+import { generateConditions, realConditions, type SimulatedConditions } from './world/conditions.ts';
+import type { ReferenceOptions } from './reference/reference-program.ts';
 
 /** A plan, and the simulated machines on which it runs. */
-export interface SimSetup extends Pick<ReferenceClusterOptions, 'conditions' | 'timingSkipped' | 'usesRpc'> {
+export interface SimSetup extends Pick<ReferenceOptions, 'timingSkipped' | 'usesRpc'> {
   readonly plan: Plan;
+  readonly conditions: SimulatedConditions;
 }
 
 export interface SimRunOptions {

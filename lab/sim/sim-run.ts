@@ -15,8 +15,9 @@ import type { LiveCheck } from '../run/live-check.ts';
 import { loadSchedule } from '../run/load-schedule.ts';
 import { run } from '../run/run.ts';
 import { LabError } from '../support/lab-error.ts';
+import type { SimCluster } from './cluster/sim-cluster.ts';
 import { MessageTranslator } from './reference/message-translator.ts';
-import { ReferenceCluster } from './reference/reference-cluster.ts';
+import { referenceCluster } from './reference/reference-program.ts';
 import { generateSimRun, type SimRunOptions, type SimSetup } from './sim-plan.ts';
 import { simClusterOptions } from './world/cluster-options.ts';
 import type { Counts } from './world/counters.ts';
@@ -65,7 +66,7 @@ interface Observers {
   /** Whether the run stops at its first certain violation, as a real run does. */
   readonly checksLive?: boolean;
   /** Called before the run starts. It can observe or drive the cluster, and end the run with `stop`. */
-  readonly onCluster?: ((cluster: ReferenceCluster, stop: () => void) => void) | undefined;
+  readonly onCluster?: ((cluster: SimCluster, stop: () => void) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -105,7 +106,7 @@ export async function simulateReference(
 ): Promise<SimOutcome> {
   const { seed } = plan;
   const createSchedule = await loadSchedule(plan);
-  await using cluster = new ReferenceCluster({
+  await using cluster = referenceCluster({
     ...plan,
     ...machines,
     checksInvariants: invariants !== undefined,
@@ -120,7 +121,7 @@ export async function simulateReference(
   if (traced) cluster.onEvent(traceRecorder(traces));
   const capture = new MessageTranslator();
   if (captured) cluster.onEvent((event, atNs) => capture.see(event, atNs));
-  const messages = machines.usesRpc === true ? cluster.messages : capture.passed;
+  const messages = machines.usesRpc === true ? cluster.observed.messages : capture.passed;
   const stopping = new AbortController();
   onCluster?.(cluster, () => stopping.abort());
   const { history, failure } = await run({
@@ -138,7 +139,7 @@ export async function simulateReference(
     stopsAtStall: checksLive,
     virtualClock: cluster.clock,
   });
-  const violation = stopsAtExit ? undefined : cluster.violation;
+  const violation = stopsAtExit ? undefined : cluster.program.violation;
   // Report an invariant violation in preference to an error of the test runner. The runner may have failed
   // only because the violation crashed a node.
   if (failure !== undefined && violation === undefined) throw failure;

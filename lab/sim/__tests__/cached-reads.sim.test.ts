@@ -12,7 +12,8 @@ import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 import { scenarioPlan } from '../../formats/plan/scenario/scenario-file.ts';
 import { examinedCluster } from '../../stages/testbed/examined-cluster.ts';
 import { mutantNamed } from '../../support/mutants.ts';
-import { ReferenceCluster } from '../reference/reference-cluster.ts';
+import type { SimCluster } from '../cluster/sim-cluster.ts';
+import { referenceCluster } from '../reference/reference-program.ts';
 import { simulateReference } from '../sim-run.ts';
 import { asStore } from '../testdata/as-store.ts';
 import { realConditions } from '../world/conditions.ts';
@@ -21,7 +22,7 @@ const base = generatePlan({ seed: 1, nodes: 3, durationMs: 1_000, kinds: [], rat
 const overwrite = scenarioPlan('write x\nread x at all\nwrite x\nread x at all', 'a.scenario', base);
 
 /** Makes each node repeat its response to a read of one of the keys for `cacheMs`. */
-function cache(cluster: ReferenceCluster, cacheMs: number, keys = /./): void {
+function cache(cluster: SimCluster, cacheMs: number, keys = /./): void {
   const endpoint = cluster.endpoint.bind(cluster);
   const cached = new Map<string, { response: Awaited<ReturnType<Endpoint['send']>>; untilNs: number }>();
   cluster.endpoint = (node, via) => ({
@@ -40,8 +41,7 @@ function cache(cluster: ReferenceCluster, cacheMs: number, keys = /./): void {
 }
 
 async function judgeCache(cacheMs: number, localReads?: LocalReads, keys?: RegExp): Promise<Judgement> {
-  const onCluster = (cluster: ReferenceCluster): void =>
-    cache(asStore(cluster, { localReads }), cacheMs, keys);
+  const onCluster = (cluster: SimCluster): void => cache(asStore(cluster, { localReads }), cacheMs, keys);
   const setup = { plan: overwrite, conditions: realConditions };
   return (await simulateReference(undefined, setup, { onCluster })).judgement;
 }
@@ -71,14 +71,14 @@ test('a store without a miss is read only once', async () => {
 const clusterOptions = { ...base, ...examinedCluster, conditions: realConditions, checksInvariants: false };
 
 async function findingsOf(
-  cluster: ReferenceCluster,
+  cluster: SimCluster,
   checks: readonly ApiCheck[],
 ): Promise<readonly CheckFinding[]> {
   return (await runOnCluster(cluster, { checks })).findings;
 }
 
 test('the API checks pass a cache', async () => {
-  await using cluster = asStore(new ReferenceCluster(clusterOptions), { localReads: 'all' });
+  await using cluster = asStore(referenceCluster(clusterOptions), { localReads: 'all' });
   cache(cluster, 19_000);
   const findings = await findingsOf(cluster, checksOfSystems);
   expect(findings.filter(({ outcome }) => outcome === 'failed' || outcome === 'inconclusive')).toEqual([]);
@@ -87,7 +87,7 @@ test('the API checks pass a cache', async () => {
 test.each([undefined, 'all'] as const)(
   'with localReads %s, data that a restart has lost is a decided failure, before the limit for an election',
   async (localReads) => {
-    await using cluster = new ReferenceCluster({ ...clusterOptions, mutant: mutantNamed('forgets-log') });
+    await using cluster = referenceCluster({ ...clusterOptions, mutant: mutantNamed('forgets-log') });
     const checks = checksNamed(['restart-keeps-data']);
     const findings = await findingsOf(asStore(cluster, { localReads }), checks);
     expect(cluster.clock.nowNs() / 1e6).toBeLessThan(adapterLimitMs);

@@ -5,7 +5,7 @@ import { planWithoutFaults } from '../../formats/plan/generate/generate-plan.ts'
 import type { Step } from '../../formats/plan/plan.ts';
 import { run } from '../../run/run.ts';
 import { realConditions } from '../world/conditions.ts';
-import { ReferenceCluster } from '../reference/reference-cluster.ts';
+import { referenceCluster } from '../reference/reference-program.ts';
 
 const isolate = { kind: 'partition', shape: 'isolate', target: 'followers:2', cut: 'close' } as const;
 const remove = { kind: 'membership', change: 'remove', target: 'unlike:cut' } as const;
@@ -37,7 +37,7 @@ async function simulated(schedule: Step[], unmet: string[] = []) {
     rate: 20,
   });
   const plan = { ...generated, snapshotEntries: 2, schedule };
-  const cluster = new ReferenceCluster({ ...plan, conditions: realConditions, checksInvariants: false });
+  const cluster = referenceCluster({ ...plan, conditions: realConditions, checksInvariants: false });
   const source = { kind: 'command', argv: ['core'] } as const;
   const { history } = await run({
     plan,

@@ -11,7 +11,8 @@ import { ManualDriver } from '../../run/manual-driver.ts';
 import { run } from '../../run/run.ts';
 import { simClusterOptions } from '../world/cluster-options.ts';
 import { realConditions as conditions } from '../world/conditions.ts';
-import { ReferenceCluster } from '../reference/reference-cluster.ts';
+import type { SimCluster } from '../cluster/sim-cluster.ts';
+import { referenceCluster } from '../reference/reference-program.ts';
 import { options, simulated, testSurvival } from '../testdata/damage-tests.ts';
 import { seeds } from '../../support/testing/sampled.ts';
 
@@ -24,9 +25,9 @@ function withFaults(...faults: Fault[]): Plan {
 }
 
 async function scripted(
-  script: (driver: ManualDriver, cluster: ReferenceCluster) => Promise<void>,
+  script: (driver: ManualDriver, cluster: SimCluster) => Promise<void>,
 ): Promise<ReturnType<typeof judge>> {
-  await using cluster = new ReferenceCluster({ ...base, conditions });
+  await using cluster = referenceCluster({ ...base, conditions });
   const driver = new ManualDriver(base);
   const running = run({
     plan: base,

@@ -14,7 +14,7 @@ import { run, type RunnerSettings } from '../../run/run.ts';
 import { judge } from '../../check/verdict.ts';
 import { withoutDiskFaults } from '../../support/check-outcome.ts';
 import { realConditions } from '../world/conditions.ts';
-import { ReferenceCluster } from '../reference/reference-cluster.ts';
+import { referenceCluster } from '../reference/reference-program.ts';
 
 const schedule: Plan['schedule'] = [
   { id: 'stall', afterMs: 500, forMs: 300, fault: { kind: 'stalled-disk', target: 'leader' } },
@@ -30,7 +30,7 @@ async function historyOf(
   settings: Partial<RunnerSettings>,
   hasDisks = false,
 ): Promise<readonly HistoryEvent[]> {
-  await using cluster = new ReferenceCluster({ ...plan, conditions: realConditions, checksInvariants: true });
+  await using cluster = referenceCluster({ ...plan, conditions: realConditions, checksInvariants: true });
   if (!hasDisks) Object.assign(cluster, { diskFaultsSkipped: withoutDiskFaults(noRoot) });
   const { history } = await run({
     plan,
@@ -84,7 +84,7 @@ describe('disk faults that cannot be injected', () => {
   });
 
   test('make the run inconclusive if that shows only when the nodes start', async () => {
-    await using cluster = new ReferenceCluster({
+    await using cluster = referenceCluster({
       ...plan,
       conditions: realConditions,
       checksInvariants: true,

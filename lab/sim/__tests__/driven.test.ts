@@ -5,7 +5,8 @@
 import { expect, test } from '@jest/globals';
 import type { InvariantName } from '../../check/invariants/violation.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
-import { ReferenceCluster } from '../reference/reference-cluster.ts';
+import type { SimCluster } from '../cluster/sim-cluster.ts';
+import { referenceCluster } from '../reference/reference-program.ts';
 import { generateSimRun } from '../sim-plan.ts';
 import { simulate } from '../sim-run.ts';
 
@@ -15,7 +16,7 @@ test('a run that is paused many times is identical to an uninterrupted one', asy
   const intervalNs = 333 * nsPerMs;
   let pauses = 0;
   let isOver = false;
-  const drive = async ({ clock }: ReferenceCluster): Promise<void> => {
+  const drive = async ({ clock }: SimCluster): Promise<void> => {
     for (; !isOver; pauses += 1) {
       await clock.runTo(pauses * intervalNs);
       expect(clock.nowNs()).toBeLessThanOrEqual(pauses * intervalNs);
@@ -36,11 +37,11 @@ test('a run that is paused many times is identical to an uninterrupted one', asy
 test('disabling a rule during a run reports violations, and the nodes keep running', async () => {
   const { plan, conditions } = generateSimRun(options);
   const violations: { readonly rule: InvariantName; readonly atNs: number }[] = [];
-  await using cluster = new ReferenceCluster({ ...plan, conditions, keepGoing: true });
+  await using cluster = referenceCluster({ ...plan, conditions, keepGoing: true });
   cluster.onEvent((event, atNs) => {
     if (event.kind === 'violation') violations.push({ rule: event.rule, atNs });
   });
-  const { clock, rules } = cluster;
+  const [{ clock }, { rules }] = [cluster, cluster.program];
   for (const node of plan.voters) void cluster.start(node);
   /** Sends a read to every node, and advances the clock by one second. */
   const readForASecond = async (): Promise<void> => {
@@ -60,7 +61,7 @@ test('disabling a rule during a run reports violations, and the nodes keep runni
   await readForASecond();
   expect(violations[0]).toMatchObject({ rule: 'reads-need-round' });
   expect(violations[0]?.atNs).toBeGreaterThanOrEqual(6_000 * nsPerMs);
-  expect(cluster.violation).toBeUndefined();
+  expect(cluster.program.violation).toBeUndefined();
   rules.readsNeedRound = () => true;
   const seen = violations.length;
   await readForASecond();

@@ -10,7 +10,8 @@ import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 import { scenarioPlan } from '../../formats/plan/scenario/scenario-file.ts';
 import { headline } from '../../results/report/headline.ts';
 import { mutantNamed } from '../../support/mutants.ts';
-import { ReferenceCluster } from '../reference/reference-cluster.ts';
+import type { SimCluster } from '../cluster/sim-cluster.ts';
+import { referenceCluster } from '../reference/reference-program.ts';
 import { simulateReference } from '../sim-run.ts';
 import { testLocalReaders } from '../testdata/local-reads-tests.ts';
 import { localReaders, simulateStore } from '../testdata/local-reads.ts';
@@ -58,7 +59,7 @@ type Send = (request: EndpointRequest, node: string, own: Endpoint) => ReturnTyp
 
 /** Runs the plan on a store whose requests pass through `send`. */
 async function altered(plan: typeof base, traits: object, send: Send, node = localReaders.all) {
-  const onCluster = (cluster: ReferenceCluster): void => {
+  const onCluster = (cluster: SimCluster): void => {
     const endpoint = cluster.endpoint.bind(cluster);
     Object.assign(asStore(cluster, traits), traits);
     cluster.endpoint = (to, via) => ({ send: (request) => send(request, to, endpoint(to, via)) });
@@ -134,7 +135,7 @@ test.each([
   ['all', []],
 ] as const)('the API checks with localReads %s', async (localReads, expected) => {
   const options = { ...base, ...examinedCluster, conditions: realConditions, checksInvariants: false };
-  await using cluster = new ReferenceCluster({ ...options, mutant: localReaders.all });
+  await using cluster = referenceCluster({ ...options, mutant: localReaders.all });
   asStore(cluster, { localReads });
   const { findings } = await runOnCluster(cluster, { checks: checksOfSystems });
   const failed = findings.filter(({ outcome }) => outcome === 'failed').map(({ name }) => name);

@@ -6,7 +6,7 @@ import { expect, test } from '@jest/globals';
 import { mutantNamed } from '../../support/mutants.ts';
 import type { Step } from '../../formats/plan/plan.ts';
 import { simulate } from '../sim-run.ts';
-import type { ReferenceCluster } from '../reference/reference-cluster.ts';
+import type { SimCluster } from '../cluster/sim-cluster.ts';
 
 /** Kills all nodes at once and slows the next election, so that client requests time out. */
 const schedule = [1_000, 5_000, 9_000].flatMap((afterMs): Step[] => [
@@ -23,7 +23,7 @@ const schedule = [1_000, 5_000, 9_000].flatMap((afterMs): Step[] => [
  * Removes `idempotency` from the features that the nodes advertise. Also delays their status responses, as an
  * overloaded machine would.
  */
-function plain(cluster: ReferenceCluster): void {
+function plain(cluster: SimCluster): void {
   const endpoint = cluster.endpoint.bind(cluster);
   cluster.endpoint = (node, via) => ({
     async send(request) {

@@ -6,7 +6,7 @@ import type { HistoryEvent, Status } from '../../formats/history/history.ts';
 import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 import { scenarioPlan } from '../../formats/plan/scenario/scenario-file.ts';
 import { run } from '../../run/run.ts';
-import { ReferenceCluster } from '../reference/reference-cluster.ts';
+import { referenceCluster } from '../reference/reference-program.ts';
 import { realConditions } from '../world/conditions.ts';
 import { simClusterOptions } from '../world/cluster-options.ts';
 import { excusingPauses } from '../../formats/plan/generate/plan-shape.ts';
@@ -24,7 +24,7 @@ type Alter = (
 
 async function play(text: string, alter: Alter, traits = {}, from = base) {
   const plan = scenarioPlan(text, 'a.scenario', from);
-  await using cluster = Object.assign(new ReferenceCluster({ ...plan, conditions: realConditions }), traits);
+  await using cluster = Object.assign(referenceCluster({ ...plan, conditions: realConditions }), traits);
   const latest = new Map<string, HistoryEvent>();
   const endpoint = cluster.endpoint.bind(cluster);
   cluster.endpoint = (node, via) => ({

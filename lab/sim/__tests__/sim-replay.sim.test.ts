@@ -3,7 +3,7 @@
  * different leaders, so a target such as "the leader" would otherwise resolve to different nodes.
  */
 import { expect, test } from '@jest/globals';
-import { ReferenceCluster } from '../reference/reference-cluster.ts';
+import { referenceCluster } from '../reference/reference-program.ts';
 import { generateSimRun } from '../sim-plan.ts';
 import { timedScheduleOf } from '../testdata/timed-schedule.ts';
 import { pinsOf, type Pins } from '../../run/nemesis/pins.ts';
@@ -20,7 +20,7 @@ const plan = { ...generatePlan({ ...options, kinds: [] }), schedule };
 
 /** Runs the plan on a cluster with the given seed, and returns the nodes that each step targeted. */
 async function targetsIn(seed: number, pins?: Pins): Promise<Pins> {
-  await using cluster = new ReferenceCluster({ ...plan, seed, conditions });
+  await using cluster = referenceCluster({ ...plan, seed, conditions });
   const { history } = await run({
     plan,
     createCluster: () => Promise.resolve(cluster),

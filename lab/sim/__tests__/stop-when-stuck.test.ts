@@ -10,7 +10,7 @@ import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 import { runInto } from '../../results/run-store/run-into.ts';
 import { judge } from '../../check/verdict.ts';
 import { realConditions } from '../world/conditions.ts';
-import { ReferenceCluster } from '../reference/reference-cluster.ts';
+import { referenceCluster } from '../reference/reference-program.ts';
 
 const plan = generatePlan({ seed: 1, nodes: 3, durationMs: 30_000, kinds: [], rate: 20, concurrency: 9 });
 
@@ -20,7 +20,7 @@ const plan = generatePlan({ seed: 1, nodes: 3, durationMs: 30_000, kinds: [], ra
  */
 async function silentFrom(from: number, to: number) {
   const directory = await mkdtemp(join(tmpdir(), 'raft-lab-stuck-'));
-  await using cluster = new ReferenceCluster({ ...plan, conditions: realConditions });
+  await using cluster = referenceCluster({ ...plan, conditions: realConditions });
   const endpoint = cluster.endpoint.bind(cluster);
   cluster.endpoint = (node, via) => ({
     async send(request) {

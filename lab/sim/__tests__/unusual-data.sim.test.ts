@@ -6,7 +6,7 @@ import { withAcceptedData } from '../../formats/history/workload-data.ts';
 import { requestedPlan } from '../../formats/plan/generate/requested-plan.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import { mutantNamed } from '../../support/mutants.ts';
-import type { ReferenceCluster } from '../reference/reference-cluster.ts';
+import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { simulateReference } from '../sim-run.ts';
 import { realConditions as conditions } from '../world/conditions.ts';
 import { asStore } from '../testdata/as-store.ts';
@@ -24,7 +24,7 @@ const plan: Plan = {
 };
 
 function intercept(
-  cluster: ReferenceCluster,
+  cluster: SimCluster,
   change: (request: EndpointRequest) => EndpointRequest | Promise<EndpointRequest>,
 ): void {
   const endpoint = cluster.endpoint.bind(cluster);
@@ -50,7 +50,7 @@ test.each([
 
 test('the reference node passes, and gets a write without an idempotency key only once', async () => {
   const writes: EndpointRequest[] = [];
-  const onCluster = (cluster: ReferenceCluster) =>
+  const onCluster = (cluster: SimCluster) =>
     intercept(cluster, (request) => {
       if (request.body?.startsWith('{"value":"c') === true) writes.push(request);
       return request;
@@ -68,7 +68,7 @@ test('the reference node passes, and gets a write without an idempotency key onl
 });
 
 /** A store that ignores the case of keys, cuts them short, stores only ASCII, and hangs at a null character. */
-function limit(cluster: ReferenceCluster): void {
+function limit(cluster: SimCluster): void {
   asStore(cluster);
   intercept(cluster, async (request) => {
     const { path, body, timeoutMs } = request;

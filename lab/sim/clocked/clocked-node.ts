@@ -2,9 +2,9 @@
 import type { EndpointRequest, EndpointResponse } from '../../adapters/endpoint.ts';
 import { statusSchema, type NodeId, type Status } from '../../formats/history/history.ts';
 import { parseJson } from '../../support/parse-json.ts';
-import { clusterToken } from '../incarnation/incarnation.ts';
+import type { SimNode } from '../cluster/sim-node.ts';
+import { clusterToken } from '../cluster/sim-program.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
-import type { ClockedProcess } from './clocked-process.ts';
 import type { RecordedWrite } from './harm.ts';
 import type { NodeClock } from './node-clock.ts';
 import { Stalls } from './stalls.ts';
@@ -24,7 +24,7 @@ export interface ClockedWrite extends RecordedWrite {
 
 export class ClockedNode {
   readonly id: NodeId;
-  readonly process: ClockedProcess;
+  readonly simulated: SimNode;
   readonly clock: NodeClock;
   readonly stalls = new Stalls();
   readonly #onStatus: (status: Status) => void;
@@ -33,11 +33,16 @@ export class ClockedNode {
   #polledNs: number | undefined;
   readonly #acknowledged: ClockedWrite[] = [];
 
-  constructor(process: ClockedProcess, clock: NodeClock, onStatus: (status: Status) => void) {
-    this.id = process.id;
-    this.process = process;
+  constructor(simulated: SimNode, clock: NodeClock, onStatus: (status: Status) => void) {
+    this.id = simulated.id;
+    this.simulated = simulated;
     this.clock = clock;
     this.#onStatus = onStatus;
+    simulated.holds = (place) => this.stalls.holds(place);
+  }
+
+  get isUp(): boolean {
+    return this.simulated.isUp;
   }
 
   get status(): Status | undefined {
@@ -119,13 +124,13 @@ export class ClockedNode {
   resume(): boolean {
     if (!this.stalls.isHolding) return false;
     this.stalls.isHolding = false;
-    this.process.endStalls?.();
+    this.simulated.endStalls();
     return true;
   }
 
   kill(): void {
     this.stalls.isHolding = false;
-    this.process.end();
+    this.simulated.end();
     this.#status = undefined;
   }
 
@@ -133,9 +138,9 @@ export class ClockedNode {
     request: Omit<EndpointRequest, 'timeoutMs'>,
     onResponse: (response?: EndpointResponse) => void,
   ): Promise<void> {
-    if (!this.process.isUp) onResponse();
+    if (!this.isUp) onResponse();
     else
-      this.process.serve({ ...request, timeoutMs: Infinity }, (reply) =>
+      this.simulated.serve({ ...request, timeoutMs: Infinity }, (reply) =>
         onResponse(reply === 'closed' ? undefined : reply),
       );
     await this.clock.drain();

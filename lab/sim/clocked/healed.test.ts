@@ -1,34 +1,35 @@
 import { expect, test } from '@jest/globals';
 import type { Status } from '../../formats/history/history.ts';
 import { scenarioFrom } from '../../scenario/parse-scenario.ts';
-import { ClockedCluster } from './clocked-cluster.ts';
-import type { ClockedProgram } from './clocked-process.ts';
+import { ClockedExecutor } from './executor.ts';
+import type { CreateProgram } from '../cluster/sim-program.ts';
+import { SimDisk } from '../reference/sim-disk.ts';
 import { demand } from './healed.ts';
 
 type StatusAt = (seconds: number) => Partial<Status>;
 
-const ignore = (): void => undefined;
-
 /** Returns a node that does nothing but report its status. */
-const reporting = (statusAt: StatusAt): ClockedProgram => ({
-  createProcess: (id, { time }) => ({
-    ...{ id, starts: 1, isUp: true, start: ignore, end: ignore, handle: ignore, complete: ignore },
-    state: 'up',
-    output: { log: '', tail: '' },
-    disk: { cutPower: ignore },
-    serve(_, reply) {
-      const status = {
-        id,
-        role: 'follower',
-        term: 1,
-        leader: null,
-        features: [],
-        ...statusAt(Math.floor(time.nowNs() / 1e9)),
-      };
-      reply({ status: 200, headers: {}, body: JSON.stringify(status) });
-    },
-  }),
-});
+const reporting =
+  (statusAt: StatusAt): CreateProgram =>
+  () => ({
+    transport: 'calls',
+    usesRpc: true,
+    endpointLabel: '',
+    install: ({ id, context }) => ({
+      disk: new SimDisk(context, id),
+      output: { log: '', tail: '' },
+      spawn: (host) => ({
+        end: () => undefined,
+        receive(input) {
+          if (input.kind === 'start') host.ready();
+          if (input.kind !== 'client') return;
+          const reported = statusAt(Math.floor(context.time.nowNs() / 1e9));
+          const status = { id, role: 'follower', term: 1, leader: null, features: [], ...reported };
+          host.reply(input.id, { status: 200, headers: {}, body: JSON.stringify(status) });
+        },
+      }),
+    }),
+  });
 
 test.each<[string, number, StatusAt]>([
   ['never advances', 15, () => ({})],
@@ -41,12 +42,13 @@ test.each<[string, number, StatusAt]>([
   ['campaigns for ever', 60, (at) => ({ term: at })],
 ])('a node that %s has stalled after %d virtual seconds', async (_, seconds, statusAt) => {
   const scenario = scenarioFrom({ clocks: 'separate', nodes: 1 }, ['converge']);
-  using cluster = new ClockedCluster(reporting(statusAt), scenario, {});
-  for (const key of ['a', 'b', 'c']) await cluster.write(cluster.node('n1'), { key });
+  using executor = new ClockedExecutor(reporting(statusAt), scenario, {});
+  await executor.start(executor.node('n1'));
+  for (const key of ['a', 'b', 'c']) await executor.write(executor.node('n1'), { key });
   let waitedMs = 0;
-  await demand(cluster, (ms) => {
+  await demand(executor, (ms) => {
     waitedMs = ms;
     return 'the goal is not reached';
   });
-  expect([cluster.ending()?.harm?.kind, waitedMs]).toEqual(['no-progress', seconds * 1_000]);
+  expect([executor.ending()?.harm?.kind, waitedMs]).toEqual(['no-progress', seconds * 1_000]);
 });

@@ -1,7 +1,7 @@
 /** Runs all clocks on a network without loss. Only then can the lab demand progress. */
 import { StallTimer } from '../../check/progress/stall-timer.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
-import { tickMs, type ClockedCluster } from './clocked-cluster.ts';
+import { tickMs, type ClockedExecutor } from './executor.ts';
 import type { ClockedNode } from './clocked-node.ts';
 import { tickClerks } from './clerks/call-node.ts';
 
@@ -20,98 +20,98 @@ export type HealedGoal = (ms: number) => Promise<string | undefined> | string | 
 
 /** Waits for what a correct Raft need not do. Returns whether it has happened. */
 export async function runUntil(
-  cluster: ClockedCluster,
+  executor: ClockedExecutor,
   isDone: (ms: number) => Promise<boolean> | boolean,
   limitMs = limitsMs.usual,
 ): Promise<boolean> {
-  for (const node of cluster.nodes) {
+  for (const node of executor.nodes) {
     node.stalls.disarm();
     node.resume();
   }
-  await cluster.network.release();
-  await cluster.clerks?.heal();
-  for (const ms of cluster.ticks(limitMs)) {
-    await tick(cluster);
+  await executor.messages.release();
+  await executor.clerks?.heal();
+  for (const ms of executor.ticks(limitMs)) {
+    await tick(executor);
     if (ms % pollEveryMs !== 0 && ms + tickMs < limitMs) continue;
-    for (const node of cluster.running) await node.poll();
+    for (const node of executor.running) await node.poll();
     if (await isDone(ms)) return true;
   }
   return false;
 }
 
 /** Waits for what a majority must do, as long as the nodes advance. A stall ends the run with harm. */
-export async function demand(cluster: ClockedCluster, goal: HealedGoal): Promise<boolean> {
-  if (!cluster.hasMajority) return false;
-  const watch = new StallWatch(cluster);
+export async function demand(executor: ClockedExecutor, goal: HealedGoal): Promise<boolean> {
+  if (!executor.hasMajority) return false;
+  const watch = new StallWatch(executor);
   const isDone = async (ms: number): Promise<boolean> => {
     const lack = await goal(ms);
     if (lack === undefined) return true;
     watch.seePoll();
     if (watch.hasStalled) {
       const effort = watch.isBusy ? ` and ${watch.responses.toLocaleString('en-US')} RPCs` : '';
-      reportStall(cluster, `On a healed network, ${lack} within ${Math.round(ms / 1_000)} s${effort}.`);
+      reportStall(executor, `On a healed network, ${lack} within ${Math.round(ms / 1_000)} s${effort}.`);
     }
     return false;
   };
-  return runUntil(cluster, isDone, Infinity);
+  return runUntil(executor, isDone, Infinity);
 }
 
 /** The nodes take turns, so that equal timeouts do not split the vote for ever, as they would not in real time. */
-export async function tick(cluster: ClockedCluster): Promise<void> {
-  const { running, network, clerks } = cluster;
+export async function tick(executor: ClockedExecutor): Promise<void> {
+  const { running, messages, clerks } = executor;
   if (clerks !== undefined)
-    await tickClerks(cluster, clerks, ({ callee }) =>
+    await tickClerks(executor, clerks, ({ callee }) =>
       (clerks.onlyServer ?? callee) === callee ? 'deliver' : 'drop',
     );
   for (const node of running) {
     await node.clock.advance(tickMs);
-    await network.roundTrip(({ caller }) => (caller === node || !caller.process.isUp ? 'deliver' : 'wait'));
+    await messages.roundTrip(({ caller }) => (caller === node || !caller.isUp ? 'deliver' : 'wait'));
   }
   await clerks?.receive();
 }
 
 /** @param stuck the node at fault, if it is known. Otherwise the witness is the one that has applied least. */
-export function reportStall(cluster: ClockedCluster, seen: string, stuck?: ClockedNode): void {
-  const { running, connected } = cluster;
+export function reportStall(executor: ClockedExecutor, seen: string, stuck?: ClockedNode): void {
+  const { running, connected } = executor;
   const [slowest] = connected.toSorted((a, b) => a.applied - b.applied || Number(b.leads) - Number(a.leads));
   const witness = stuck ?? slowest;
-  cluster.end({ harm: { kind: 'no-progress', seen, ...(witness && { witness: { node: witness.id } }) } });
-  for (const { process, clock } of running) process.findDeadlocks?.(clock.nowNs() - deadlockMs * nsPerMs);
+  executor.end({ harm: { kind: 'no-progress', seen, ...(witness && { witness: { node: witness.id } }) } });
+  for (const { simulated, clock } of running) simulated.findDeadlocks(clock.nowNs() - deadlockMs * nsPerMs);
 }
 
 /** Gives the nodes' statuses to the timer that also judges the runs on one clock. */
 class StallWatch {
-  readonly #cluster: ClockedCluster;
+  readonly #executor: ClockedExecutor;
   readonly #timer: StallTimer;
   /** Later entries are no progress, or a node that appends its own could prolong the wait for ever. */
   readonly #logEnd: number;
   readonly #ledTerms = new Set<number>();
   #since = { term: -1, advances: 0, responses: 0 };
 
-  constructor(cluster: ClockedCluster) {
-    this.#cluster = cluster;
-    this.#logEnd = cluster.writes.length;
+  constructor(executor: ClockedExecutor) {
+    this.#executor = executor;
+    this.#logEnd = executor.writes.length;
     this.#timer = new StallTimer(this.#logEnd);
   }
 
   /** How many RPCs have ended in this term, since the nodes last advanced. */
   get responses(): number {
-    return this.#cluster.network.responses - this.#since.responses;
+    return this.#executor.messages.responses - this.#since.responses;
   }
 
   get isBusy(): boolean {
-    return this.responses >= this.#cluster.timeoutFactor * busyResponses;
+    return this.responses >= this.#executor.timeoutFactor * busyResponses;
   }
 
   get hasStalled(): boolean {
     const state = this.isBusy ? 'busy' : 'usual';
     return this.#timer.hasExpired(
-      this.#cluster.timeoutFactor * limitsMs[this.#timer.isUnstable ? 'unstable' : state],
+      this.#executor.timeoutFactor * limitsMs[this.#timer.isUnstable ? 'unstable' : state],
     );
   }
 
   seePoll(): void {
-    const [timer, { connected, leader, network }] = [this.#timer, this.#cluster];
+    const [timer, { connected, leader, messages }] = [this.#timer, this.#executor];
     timer.pass(pollEveryMs);
     for (const { id, status } of connected)
       for (const field of ['lastLogIndex', 'appliedIndex'] as const)
@@ -123,6 +123,6 @@ class StallWatch {
     const term = Math.max(...connected.map((node) => node.term));
     if (term !== this.#since.term) timer.seeNewTerm();
     if (term !== this.#since.term || timer.advances !== this.#since.advances)
-      this.#since = { term, advances: timer.advances, responses: network.responses };
+      this.#since = { term, advances: timer.advances, responses: messages.responses };
   }
 }

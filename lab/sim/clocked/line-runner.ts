@@ -3,7 +3,7 @@ import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import { ScenarioNames } from '../../scenario/names.ts';
 import { nodesOf, type Action, type ActionOf } from '../../scenario/actions/action.ts';
 import type { Nodes } from '../../scenario/line.ts';
-import { tickMs, type ClockedCluster } from './clocked-cluster.ts';
+import { tickMs, type ClockedExecutor } from './executor.ts';
 import type { ClockedNode } from './clocked-node.ts';
 import { runUntil } from './healed.ts';
 import { converge, performOperation, readBack } from './operations.ts';
@@ -28,35 +28,35 @@ interface Targets {
 }
 
 export class LineRunner {
-  readonly #cluster: ClockedCluster;
+  readonly #executor: ClockedExecutor;
   readonly #names: ScenarioNames;
   /** What each word of a kill stood for. After `kill leader`, `restart leader` means the same node. */
   readonly #killed = new Map<string, readonly ClockedNode[]>();
 
-  constructor(cluster: ClockedCluster) {
-    const voters = cluster.nodes.map(({ id }) => id);
-    this.#cluster = cluster;
+  constructor(executor: ClockedExecutor) {
+    const voters = executor.nodes.map(({ id }) => id);
+    this.#executor = executor;
     this.#names = new ScenarioNames(
-      () => ({ leader: cluster.leader?.id ?? null, voters }),
-      seededRandom(forkSeed(cluster.seed, 'names')),
+      () => ({ leader: executor.leader?.id ?? null, voters }),
+      seededRandom(forkSeed(executor.seed, 'names')),
     );
   }
 
   async run(action: Action): Promise<Targets & { readonly hasSucceeded: boolean }> {
-    const cluster = this.#cluster;
-    if (this.#needsLeader(action) && cluster.leader === undefined && !(await waitForLeader(cluster)))
+    const executor = this.#executor;
+    if (this.#needsLeader(action) && executor.leader === undefined && !(await waitForLeader(executor)))
       return { nodes: [], peers: [], hasSucceeded: false };
     const targets = this.#targetsOf(action);
     const hasSucceeded = await this.#perform(action, targets);
-    await cluster.clerks?.receive();
+    await executor.clerks?.receive();
     return { ...targets, hasSucceeded };
   }
 
   async #perform(action: Action, { nodes, peers }: Targets): Promise<boolean> {
-    const cluster = this.#cluster;
-    const { clerks } = cluster;
+    const executor = this.#executor;
+    const { clerks } = executor;
     const inTurn = (run: (turn: Turn) => Promise<boolean>): Promise<boolean> =>
-      this.#onEach({ nodes, peers }, (node) => node.process.isUp && run(new Turn(cluster, node, peers)));
+      this.#onEach({ nodes, peers }, (node) => node.isUp && run(new Turn(executor, node, peers)));
     switch (action.kind) {
       case 'let':
         return this.#names.bind(action) === undefined;
@@ -75,51 +75,51 @@ export class LineRunner {
       case 'release':
         return this.#release();
       case 'stall':
-        return cluster.canStall && this.#stall(nodes, action);
+        return executor.cluster.program.hasGoroutines === true && this.#stall(nodes, action);
       case 'resume':
         for (const node of nodes) if (node.resume()) await node.refresh();
         return true;
       case 'heal':
-        for (const node of nodes) cluster.isolated.delete(node);
+        for (const node of nodes) executor.isolated.delete(node);
         return true;
       case 'call':
         return this.#onEach(
           { nodes, peers },
-          (node) => clerks !== undefined && callNode(cluster, clerks, node, action),
+          (node) => clerks !== undefined && callNode(executor, clerks, node, action),
         );
       case 'serve':
-        return clerks !== undefined && serveOperations(cluster, clerks, action.count);
+        return clerks !== undefined && serveOperations(executor, clerks, action.count);
       case 'fill':
-        return clerks !== undefined && fillLog(cluster, clerks, action.count);
+        return clerks !== undefined && fillLog(executor, clerks, action.count);
       case 'resend':
-        return this.#onEach({ nodes, peers }, (node) => node.process.isUp && (clerks?.resend(node) ?? false));
+        return this.#onEach({ nodes, peers }, (node) => node.isUp && (clerks?.resend(node) ?? false));
       case 'converge-at':
         return this.#onEach(
           { nodes, peers },
-          (node) => clerks !== undefined && serveAt(cluster, clerks, node),
+          (node) => clerks !== undefined && serveAt(executor, clerks, node),
         );
       case 'send':
-        return this.#onEach({ nodes, peers }, (node) => node.process.isUp && this.#send(node, action));
+        return this.#onEach({ nodes, peers }, (node) => node.isUp && this.#send(node, action));
       case 'inject':
         if (restartsNodes(action.fault))
           for (const word of action.fault.target.split('+'))
             this.#killed.set(word, [...this.#killedAs(word), ...this.#resolve(word)]);
-        return this.#onEach({ nodes, peers }, (node) => node.process.isUp && this.#inject(node, action));
+        return this.#onEach({ nodes, peers }, (node) => node.isUp && this.#inject(node, action));
       case 'restart':
         return this.#onEach({ nodes, peers }, (node) => this.#restart(node));
       case 'sleep':
-        await runUntil(cluster, () => false, action.ms);
+        await runUntil(executor, () => false, action.ms);
         return true;
       case 'wait':
-        return waitFor(cluster, action, nodes);
+        return waitFor(executor, action, nodes);
       case 'perform':
-        return performOperation(cluster, action, () => this.#resolve(action.at));
+        return performOperation(executor, action, () => this.#resolve(action.at));
       case 'read-back':
-        return (await converge(cluster)) && readBack(cluster);
+        return (await converge(executor)) && readBack(executor);
       case 'converge':
-        if (clerks !== undefined) return serveClerks(cluster, clerks);
-        if (!(await converge(cluster))) return false;
-        if (!cluster.seesCommands) await readBack(cluster);
+        if (clerks !== undefined) return serveClerks(executor, clerks);
+        if (!(await converge(executor))) return false;
+        if (executor.cluster.program.reportsCommands !== true) await readBack(executor);
         return true;
       default:
         throw new TypeError(`${action.kind} needs one clock`);
@@ -132,7 +132,7 @@ export class LineRunner {
   ): Promise<boolean> {
     let hasSucceeded = nodes.length > 0;
     for (const node of nodes) {
-      if (this.#cluster.ending() !== undefined) break;
+      if (this.#executor.ending() !== undefined) break;
       if (!(await act(node))) hasSucceeded = false;
       for (const each of [node, ...peers]) await each.refresh();
     }
@@ -140,23 +140,23 @@ export class LineRunner {
   }
 
   async #send(node: ClockedNode, action: ActionOf<'send'>): Promise<boolean> {
-    for (let sent = 0; sent < action.count; sent += 1) await this.#cluster.write(node, action);
-    return this.#cluster.writes.slice(-action.count).every(({ outcome }) => outcome !== 'rejected');
+    for (let sent = 0; sent < action.count; sent += 1) await this.#executor.write(node, action);
+    return this.#executor.writes.slice(-action.count).every(({ outcome }) => outcome !== 'rejected');
   }
 
   async #inject(node: ClockedNode, { fault }: ActionOf<'inject'>): Promise<boolean> {
     if (fault.kind === 'snapshot') {
       await node.requestSnapshot();
       await node.clock.advance(reactionMs);
-    } else if (fault.kind === 'partition') this.#cluster.isolated.add(node);
-    else this.#cluster.kill(node);
-    if (fault.kind === 'power-cut') node.process.disk.cutPower();
+    } else if (fault.kind === 'partition') this.#executor.isolated.add(node);
+    else this.#executor.kill(node);
+    if (fault.kind === 'power-cut') node.simulated.machine.disk.crash(true);
     return true;
   }
 
   async #stall(nodes: readonly ClockedNode[], action: ActionOf<'stall'>): Promise<boolean> {
     for (const node of nodes)
-      if (action.point === 'applyCh' && this.#cluster.clerks === undefined) await node.stallService();
+      if (action.point === 'applyCh' && this.#executor.clerks === undefined) await node.stallService();
       else node.stalls.arm(action);
     return true;
   }
@@ -167,18 +167,18 @@ export class LineRunner {
         word,
         nodes.filter((each) => each !== node),
       );
-    this.#cluster.kill(node);
-    await this.#cluster.start(node);
+    this.#executor.kill(node);
+    await this.#executor.start(node);
     return true;
   }
 
   async #release(): Promise<boolean> {
-    const { network, clerks } = this.#cluster;
-    const released = await network.release();
-    if (clerks !== undefined) released.push(...(await clerks.network.release()));
+    const { messages, clerks } = this.#executor;
+    const released = await messages.release();
+    if (clerks !== undefined) released.push(...(await clerks.messages.release()));
     const involved = new Set(released.flatMap(({ caller, callee }) => [callee, caller]));
-    for (const _ of this.#cluster.ticks(reactionMs)) {
-      await network.roundTrip(({ what }) => (what === 'responses' ? 'deliver' : 'wait'));
+    for (const _ of this.#executor.ticks(reactionMs)) {
+      await messages.roundTrip(({ what }) => (what === 'responses' ? 'deliver' : 'wait'));
       for (const { clock } of involved) await clock.advance(tickMs);
     }
     for (const node of involved) if (node !== clerks?.host) await node.refresh();
@@ -210,7 +210,7 @@ export class LineRunner {
       .flatMap((word) =>
         word !== 'all' && this.#killedAs(word).length > 0 ? this.#killedAs(word) : this.#resolve(word),
       );
-    return this.#cluster.nodes.filter((node) => named?.includes(node) ?? !node.process.isUp);
+    return this.#executor.nodes.filter((node) => named?.includes(node) ?? !node.isUp);
   }
 
   #killedAs(word: string): readonly ClockedNode[] {
@@ -219,6 +219,6 @@ export class LineRunner {
 
   #resolve(nodes: Nodes): ClockedNode[] {
     const ids = this.#names.resolve(nodes);
-    return this.#cluster.nodes.filter(({ id }) => ids.includes(id));
+    return this.#executor.nodes.filter(({ id }) => ids.includes(id));
   }
 }

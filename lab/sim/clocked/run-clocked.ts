@@ -4,13 +4,13 @@ import type { ScenarioLine, Scenario } from '../../scenario/scenario.ts';
 import { topicOf, hasSnapshots } from '../../scenario/topics.ts';
 import type { SourceTrace } from '../../formats/recording/program-run.ts';
 import { nextTurn } from '../world/virtual-time.ts';
-import { ClockedCluster, type ClockedOptions } from './clocked-cluster.ts';
-import type { ClockedProgram } from './clocked-process.ts';
+import { ClockedExecutor, type ClockedOptions } from './executor.ts';
+import type { CreateProgram } from '../cluster/sim-program.ts';
 import { LineRunner } from './line-runner.ts';
 import type { EarlyEnd } from './harm.ts';
 import type { ClerkCall } from './clerks/clerk-call.ts';
 import { usage } from '../../support/lab-error.ts';
-import type { Place } from '../incarnation/program-context.ts';
+import type { Place } from '../cluster/observations.ts';
 
 export interface PerformedAction {
   readonly action: ScenarioLine;
@@ -55,25 +55,25 @@ export interface ClockedRun extends EarlyEnd {
 
 /** A line that does not succeed ends nothing, because harm counts in whichever state it shows. */
 export async function runClocked(
-  program: ClockedProgram,
+  createProgram: CreateProgram,
   scenario: Scenario,
   options: ClockedOptions = {},
 ): Promise<ClockedRun> {
-  if ((scenario.clerks === undefined) !== (program.api === undefined))
+  using executor = new ClockedExecutor(createProgram, scenario, options);
+  const { cluster, nodes, processes, writes, clerks } = executor;
+  if ((scenario.clerks === undefined) !== (clerks === undefined))
     throw usage(
-      program.api === undefined
+      clerks === undefined
         ? 'This scenario has clerks, so it needs a key-value service. Name its folder, such as --course src/kvraft.'
         : 'This scenario has no line "clerks", so it tests Raft alone. Name the folder of your raft.go.',
     );
-  using cluster = new ClockedCluster(program, scenario, options);
-  const { nodes, processes, writes, clerks } = cluster;
-  for (const node of processes) await cluster.start(node);
+  for (const node of processes) await executor.start(node);
   for (const { stalls } of nodes) stalls.takeReached();
-  const runner = new LineRunner(cluster);
+  const runner = new LineRunner(executor);
   const performed: PerformedAction[] = [];
   for (const action of scenario.actions) {
     if (options.signal !== undefined) await nextTurn();
-    if (cluster.ending() !== undefined || options.signal?.aborted === true) break;
+    if (executor.ending() !== undefined || options.signal?.aborted === true) break;
     const [written, open] = [writes.length, writes.filter(({ outcome }) => outcome === 'open')];
     const eventsBefore = cluster.observed.events.length;
     const { hasSucceeded, ...targets } = await runner.run(action);
@@ -99,16 +99,16 @@ export async function runClocked(
     });
   }
   return {
-    ...cluster.ending(),
+    ...executor.ending(),
     scenario,
     performed,
     calls: clerks?.history.calls ?? [],
-    miss: missOf(performed, hasSnapshots(topicOf(scenario)) && !cluster.hasCompacted),
-    features: cluster.features,
-    hasCompacted: cluster.hasCompacted,
-    work: cluster.usage.work,
+    miss: missOf(performed, hasSnapshots(topicOf(scenario)) && !executor.hasCompacted),
+    features: executor.features,
+    hasCompacted: executor.hasCompacted,
+    work: cluster.work,
     trace: cluster.observed,
-    logs: () => new Map(processes.map(({ id, process }) => [id, process.output.log])),
+    logs: () => new Map(processes.map(({ id, simulated }) => [id, simulated.machine.output.log])),
   };
 }
 

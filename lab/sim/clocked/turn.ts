@@ -1,7 +1,7 @@
 /** The lines that run one node's clock. Each method returns whether its line succeeded. */
 import type { Interference } from '../../scenario/actions/clocks.ts';
-import { tickMs, type ClockedCluster } from './clocked-cluster.ts';
-import type { ClockedDelivery, ClockedMessage } from './clocked-network.ts';
+import { tickMs, type ClockedExecutor } from './executor.ts';
+import type { ClockedDelivery, ClockedMessage } from './pending-messages.ts';
 import type { ClockedNode } from './clocked-node.ts';
 
 /** MIT's course allows this long for an election, so every timeout is shorter. */
@@ -18,15 +18,15 @@ const handlerMsMax = 100;
 const lostElectionsMax = 2;
 
 export class Turn {
-  readonly #cluster: ClockedCluster;
+  readonly #executor: ClockedExecutor;
   readonly #node: ClockedNode;
   readonly #peers: readonly ClockedNode[];
   /** For how long each peer's clock has run since that peer last got a request. */
   readonly #waitedMs = new Map<ClockedNode, number>();
 
   /** Of the messages that were sent before the turn, only the node's requests to its peers are still on their way. */
-  constructor(cluster: ClockedCluster, node: ClockedNode, peers: readonly ClockedNode[]) {
-    this.#cluster = cluster;
+  constructor(executor: ClockedExecutor, node: ClockedNode, peers: readonly ClockedNode[]) {
+    this.#executor = executor;
     this.#node = node;
     this.#peers = peers;
     this.#dropOthers();
@@ -48,7 +48,7 @@ export class Turn {
   /** Ends before the requests of the new term arrive. The peers can grant pre-votes until then. */
   campaign(): Promise<boolean> {
     const { term } = this.#node;
-    this.#cluster.network.drop(() => true);
+    this.#executor.messages.drop(() => true);
     return this.#withVoters(() =>
       this.#until(() => this.#node.term > term && this.#isSending(), timeoutMsMax),
     );
@@ -56,9 +56,9 @@ export class Turn {
 
   /** Ends when the node acknowledges its last write. The peers may not know yet that it is committed. */
   async commit(): Promise<boolean> {
-    const { clerks } = this.#cluster;
+    const { clerks } = this.#executor;
     if (clerks !== undefined) return this.#until(() => !clerks.awaits(this.#node), replicationMsMax);
-    const write = this.#cluster.writes.findLast(({ node }) => node === this.#node);
+    const write = this.#executor.writes.findLast(({ node }) => node === this.#node);
     await this.#until(() => write?.outcome !== 'open', replicationMsMax);
     return write === undefined || write.outcome === 'acknowledged';
   }
@@ -69,8 +69,8 @@ export class Turn {
     await node.refresh();
     let passedMs = 0;
     const isBehind = ({ applied }: ClockedNode): boolean =>
-      this.#cluster.clerks === undefined ? applied < node.applied : passedMs < catchUpMs;
-    for (passedMs of this.#cluster.ticks(replicationMsMax)) {
+      this.#executor.clerks === undefined ? applied < node.applied : passedMs < catchUpMs;
+    for (passedMs of this.#executor.ticks(replicationMsMax)) {
       if (!peers.some(isBehind) || !node.leads) break;
       await this.#tick();
       // Many solutions apply entries on a timer.
@@ -88,17 +88,17 @@ export class Turn {
 
   /** Each peer gets only the requests of this many ticks. */
   async exchange(roundTrips: number, interference?: Interference): Promise<boolean> {
-    const [node, peers, { network }] = [this.#node, this.#peers, this.#cluster];
+    const [node, peers, { messages }] = [this.#node, this.#peers, this.#executor];
     const counts = new Map(peers.map((peer) => [peer, 0]));
     const isDue = (peer: ClockedNode): boolean => (counts.get(peer) ?? 0) < roundTrips;
     const { leads, term } = node;
-    for (const _ of this.#cluster.ticks(replicationMsMax)) {
+    for (const _ of this.#executor.ticks(replicationMsMax)) {
       if (this.#isSending()) await node.refresh();
       // A node that has stepped down would go on to a new election.
       if (!peers.some((peer) => isDue(peer) || this.#isResponding(peer)) || (node.term > term && !node.leads))
         break;
       const called = peers.filter((peer) =>
-        network.sent.some(({ what, callee }) => what === 'requests' && callee === peer),
+        messages.sent.some(({ what, callee }) => what === 'requests' && callee === peer),
       );
       await this.#tick(({ what, caller, callee }) => {
         if (caller === node && what === 'requests' && !isDue(callee)) return 'drop';
@@ -119,8 +119,8 @@ export class Turn {
   async #withVoters(attempt: () => Promise<boolean>): Promise<boolean> {
     if (await attempt()) return true;
     for (const peer of this.#peers) {
-      this.#cluster.network.drop(() => true);
-      const alone = new Turn(this.#cluster, peer, []);
+      this.#executor.messages.drop(() => true);
+      const alone = new Turn(this.#executor, peer, []);
       await alone.#until(() => !peer.leads && alone.#isSending(), timeoutMsMax);
     }
     this.#dropOthers();
@@ -129,7 +129,7 @@ export class Turn {
 
   async #until(isDone: () => boolean, limitMs: number): Promise<boolean> {
     let hasSent = false;
-    for (const _ of this.#cluster.ticks(limitMs)) {
+    for (const _ of this.#executor.ticks(limitMs)) {
       if (hasSent || this.#isSending()) await this.#node.refresh();
       if (isDone()) return true;
       hasSent = this.#isSending() && this.#peers.length > 0;
@@ -139,8 +139,8 @@ export class Turn {
   }
 
   async #tick(deliveryOf: (message: ClockedMessage) => ClockedDelivery = () => 'deliver'): Promise<void> {
-    const [node, peers, { network }] = [this.#node, this.#peers, this.#cluster];
-    await network.roundTrip((message) => {
+    const [node, peers, { messages }] = [this.#node, this.#peers, this.#executor];
+    await messages.roundTrip((message) => {
       const { what, caller, callee } = message;
       if (!peers.includes(caller === node ? callee : caller) || (caller !== node && callee !== node))
         return 'drop';
@@ -149,7 +149,7 @@ export class Turn {
       return delivery;
     });
     await node.clock.advance(tickMs);
-    for (const peer of peers) if (network.isHandling(peer, node)) await this.#runPeer(peer);
+    for (const peer of peers) if (messages.isHandling(peer, node)) await this.#runPeer(peer);
   }
 
   /** Advances a peer's clock, unless the peer could time out. */
@@ -162,20 +162,20 @@ export class Turn {
   }
 
   #isResponding(peer: ClockedNode): boolean {
-    const { network } = this.#cluster;
+    const { messages } = this.#executor;
     const hasTime = (this.#waitedMs.get(peer) ?? 0) < handlerMsMax;
     return (
-      network.sent.some(({ what, callee }) => what === 'responses' && callee === peer) ||
-      (hasTime && network.isHandling(peer, this.#node))
+      messages.sent.some(({ what, callee }) => what === 'responses' && callee === peer) ||
+      (hasTime && messages.isHandling(peer, this.#node))
     );
   }
 
   #isSending(): boolean {
-    return this.#cluster.network.sent.some(({ caller }) => caller === this.#node);
+    return this.#executor.messages.sent.some(({ caller }) => caller === this.#node);
   }
 
   #dropOthers(): void {
-    this.#cluster.network.drop(
+    this.#executor.messages.drop(
       ({ caller, callee }) => caller !== this.#node || !this.#peers.includes(callee),
     );
   }

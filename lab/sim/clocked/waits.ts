@@ -1,6 +1,6 @@
 /** The lines that wait for a state, while all clocks run. Each returns whether its line succeeded. */
 import type { ActionOf } from '../../scenario/actions/action.ts';
-import type { ClockedCluster } from './clocked-cluster.ts';
+import type { ClockedExecutor } from './executor.ts';
 import type { ClockedNode } from './clocked-node.ts';
 import { demand, runUntil } from './healed.ts';
 
@@ -10,10 +10,10 @@ import { demand, runUntil } from './healed.ts';
  */
 const stableMs = 1_000;
 
-export function waitForLeader(cluster: ClockedCluster): Promise<boolean> {
+export function waitForLeader(executor: ClockedExecutor): Promise<boolean> {
   let stable = { term: -1, sinceMs: 0 };
-  return demand(cluster, (ms) => {
-    const { leader, connected } = cluster;
+  return demand(executor, (ms) => {
+    const { leader, connected } = executor;
     const isFollowed = connected.every(
       ({ term, blockedMs }) => term === leader?.term && blockedMs < stableMs / 2,
     );
@@ -25,23 +25,23 @@ export function waitForLeader(cluster: ClockedCluster): Promise<boolean> {
 }
 
 export async function waitFor(
-  cluster: ClockedCluster,
+  executor: ClockedExecutor,
   { until, withinMs }: ActionOf<'wait'>,
   nodes: readonly ClockedNode[],
 ): Promise<boolean> {
-  if (until === 'leader' && withinMs === undefined) return waitForLeader(cluster);
-  const applied = Math.max(...cluster.nodes.map((node) => node.applied));
+  if (until === 'leader' && withinMs === undefined) return waitForLeader(executor);
+  const applied = Math.max(...executor.nodes.map((node) => node.applied));
   const states: Partial<Record<typeof until, () => boolean>> = {
-    leader: () => cluster.leader !== undefined,
-    'no-leader': () => cluster.leader === undefined,
-    leads: () => nodes.some((node) => node === cluster.leader),
-    'catches-up': () => nodes.every((node) => node.process.isUp && node.applied >= applied),
+    leader: () => executor.leader !== undefined,
+    'no-leader': () => executor.leader === undefined,
+    leads: () => nodes.some((node) => node === executor.leader),
+    'catches-up': () => nodes.every((node) => node.isUp && node.applied >= applied),
     'has-snapshot': () => nodes.every((node) => (node.status?.snapshotIndex ?? -1) >= node.applied),
     'has-uncommitted': () =>
       nodes.every(({ status }) => (status?.lastLogIndex ?? 0) > (status?.commitIndex ?? Infinity)),
-    responses: () => cluster.writes.every(({ outcome }) => outcome !== 'open'),
+    responses: () => executor.writes.every(({ outcome }) => outcome !== 'open'),
   };
   const holds = states[until];
   if (holds === undefined) throw new TypeError(`"wait ${until}" needs one clock`);
-  return holds() || runUntil(cluster, holds, withinMs);
+  return holds() || runUntil(executor, holds, withinMs);
 }

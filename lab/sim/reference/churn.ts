@@ -4,7 +4,7 @@
  */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import { randomDelayMs } from '../world/conditions.ts';
-import type { ReferenceNode } from './reference-node.ts';
+import type { ReferenceMachine } from './reference-machine.ts';
 import type { SpareMachine } from './spare-machine.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
 import type { World } from './world.ts';
@@ -32,13 +32,13 @@ const strayChance = 0.15;
 export class Churn {
   readonly #world: World;
   readonly #random: Random;
-  readonly #nodes: readonly ReferenceNode[];
+  readonly #nodes: readonly ReferenceMachine[];
   readonly #spare: SpareMachine | null;
   #faultsStopped = false;
   #restored = false;
 
   /** @param nodes the nodes of the plan, without the spare machine */
-  constructor(world: World, nodes: readonly ReferenceNode[], spare: SpareMachine | null, everyMs: number) {
+  constructor(world: World, nodes: readonly ReferenceMachine[], spare: SpareMachine | null, everyMs: number) {
     this.#world = world;
     this.#random = seededRandom(forkSeed(world.seed, 'churn'));
     this.#nodes = nodes;
@@ -83,12 +83,12 @@ export class Churn {
     if (this.#random.chance(strayChance)) void cluster.transfer(this.#random.pick(this.#world.voters));
   }
 
-  #change({ running }: ReferenceNode): void {
+  #change({ running }: ReferenceMachine): void {
     const names = this.#currentNodes().map(({ id }) => id);
     const sampled = this.#random.sample(names, this.#random.int(1, names.length));
     const voters =
       sampled.length < votersMinWithSpare
-        ? sampled.filter((name) => name !== this.#spare?.node?.id)
+        ? sampled.filter((name) => name !== this.#spare?.current?.id)
         : sampled;
     const rest = names.filter((name) => !voters.includes(name));
     const learners = this.#random.sample(rest, this.#random.int(0, rest.length));
@@ -113,14 +113,14 @@ export class Churn {
    * Returns the nodes of the plan, plus the spare machine, which gets a new node name each time its disk is
    * wiped.
    */
-  #currentNodes(): readonly ReferenceNode[] {
-    const spare = this.#spare?.node;
+  #currentNodes(): readonly ReferenceMachine[] {
+    const spare = this.#spare?.current;
     return spare === undefined ? this.#nodes : [...this.#nodes, spare];
   }
 
   /** Returns the leader with the highest term. */
-  #leader(): ReferenceNode | undefined {
-    let found: ReferenceNode | undefined;
+  #leader(): ReferenceMachine | undefined {
+    let found: ReferenceMachine | undefined;
     let latest = 0;
     for (const node of this.#currentNodes()) {
       const status = node.running?.monitor.status;

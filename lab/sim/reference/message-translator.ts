@@ -1,6 +1,6 @@
 /**
  * Translates the messages of simulated nodes that use their own protocol into the RPCs of `docs/reference/rpc.md`. The result is
- * exact only on a network that keeps their order. `world/rpc-connections.ts` has no such limit, but it changes what
+ * exact only on a network that keeps their order. `usesRpc` has no such limit, but it changes what
  * the nodes receive, and so the run of each seed. This class only listens.
  */
 import type { Message } from '@raft-lab/node/core/messages.ts';
@@ -9,7 +9,7 @@ import type { RpcLine } from '@raft-lab/node/transport/rpc/lines.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { compactResponse, compactRequest, type MessageLine } from '../../formats/history/messages.ts';
 import { isCall, type Call } from '../../formats/history/rpc.ts';
-import { decodeLine } from './rpc-connections.ts';
+import { decodeLine } from './reference-transport.ts';
 import type { WorldEvent } from '../world/world-event.ts';
 
 interface InFlight {

@@ -8,6 +8,7 @@ import type { Disk, DiskFile } from '@raft-lab/node/storage/disk.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { DiskFailure } from '../../formats/plan/plan.ts';
 import { randomDelayMs, randomFraction } from '../world/conditions.ts';
+import type { MachineDisk } from '../cluster/sim-program.ts';
 import { DurableLog } from './durable-log.ts';
 import { SimDirectory, SimFile } from './sim-files.ts';
 import type { SimContext } from '../world/sim-context.ts';
@@ -17,7 +18,7 @@ import type { StoredData } from '../../disks/file-damage.ts';
 /** Writes in this directory take up to `snapshotMsMax` longer. */
 const snapshotDirectory = '/snapshots/';
 
-export class SimDisk {
+export class SimDisk implements MachineDisk {
   readonly #world: SimContext;
   readonly #random: Random;
   #root = new SimDirectory();
@@ -35,7 +36,6 @@ export class SimDisk {
    */
   #waiting: (() => void)[] | undefined;
   #failure: DiskFailure | undefined;
-  #faultsStopped = false;
   #onWrite: (() => void) | null = null;
 
   constructor(world: SimContext, node: NodeId) {
@@ -64,10 +64,6 @@ export class SimDisk {
 
   get bytes(): number {
     return this.#root.bytes;
-  }
-
-  stopFaults(isStopped = true): void {
-    this.#faultsStopped = isStopped;
   }
 
   /** Calls `run` once, when the next write starts. */
@@ -258,7 +254,7 @@ export class SimDisk {
    */
   #flushMs(addedMsMax = 0): number {
     const { flushMs, slow, slowMsMax } = this.#world.conditions.disk;
-    if (this.#faultsStopped) return randomDelayMs(this.#random, flushMs);
+    if (!this.#world.faults.areOn) return randomDelayMs(this.#random, flushMs);
     const addedMs = addedMsMax === 0 ? 0 : randomFraction(this.#random) * addedMsMax;
     if (!this.#random.chance(slow)) return randomDelayMs(this.#random, flushMs) + addedMs;
     this.#world.counts.slowFlushes += 1;

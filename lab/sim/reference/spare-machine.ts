@@ -5,7 +5,7 @@
  */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import { randomDelayMs } from '../world/conditions.ts';
-import type { ReferenceNode } from './reference-node.ts';
+import type { ReferenceMachine } from './reference-machine.ts';
 import type { SimContext } from '../world/sim-context.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
 
@@ -20,22 +20,22 @@ export const spareNames: readonly string[] = Array.from({ length: namesMax }, (_
 export class SpareMachine {
   readonly #world: SimContext;
   readonly #random: Random;
-  readonly #names: readonly ReferenceNode[];
-  #current = 0;
+  readonly #names: readonly ReferenceMachine[];
+  #position = 0;
   #faultsStopped = false;
 
   /** @param names the nodes that this machine runs one after another, moving to the next at each disk wipe */
-  constructor(world: SimContext, names: readonly ReferenceNode[], everyMs: number) {
+  constructor(world: SimContext, names: readonly ReferenceMachine[], everyMs: number) {
     this.#world = world;
     this.#random = seededRandom(forkSeed(world.seed, 'spare'));
     this.#names = names;
-    this.node?.start(() => undefined);
+    this.current?.node.start();
     this.#wipeLater(everyMs);
   }
 
   /** The node that the machine currently runs. It changes at each disk wipe. */
-  get node(): ReferenceNode | undefined {
-    return this.#names[this.#current];
+  get current(): ReferenceMachine | undefined {
+    return this.#names[this.#position];
   }
 
   /** Stops wiping the disk. */
@@ -45,19 +45,20 @@ export class SpareMachine {
 
   #wipeLater(everyMs: number): void {
     this.#world.time.after(randomDelayMs(this.#random, [1, everyMs]) * nsPerMs, () => {
-      if (this.#faultsStopped || this.#current === this.#names.length - 1) return;
+      if (this.#faultsStopped || this.#position === this.#names.length - 1) return;
       this.#wipe();
       this.#wipeLater(everyMs);
     });
   }
 
   #wipe(): void {
-    const { node } = this;
-    const status = node?.running?.monitor.status;
+    const { current } = this;
+    const status = current?.running?.monitor.status;
     this.#world.counts.wipes += 1;
-    if (node !== undefined && status?.voters.includes(node.id) === true) this.#world.counts.votersWiped += 1;
-    node?.end('loses its disk');
-    this.#current += 1;
-    this.node?.start(() => undefined);
+    if (current !== undefined && status?.voters.includes(current.id) === true)
+      this.#world.counts.votersWiped += 1;
+    current?.node.end();
+    this.#position += 1;
+    this.current?.node.start();
   }
 }

@@ -6,8 +6,7 @@ import type { Leader, ReportViolation } from '../../check/invariants/full-view/c
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { SimInvariants } from './invariants/sim-invariants.ts';
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
-import type { PeerNetwork } from './peer-network.ts';
-import type { SimContext } from '../world/sim-context.ts';
+import type { ClusterContext } from '../cluster/sim-program.ts';
 
 /** A mutant, or a combination of variants (`lab/sim/reference/changed-node.ts`). */
 export interface ChangedNode extends Mutant {
@@ -15,22 +14,23 @@ export interface ChangedNode extends Mutant {
   readonly waivedRules?: readonly RaftRuleName[];
 }
 
-export interface World extends SimContext {
+export interface World extends ClusterContext {
   readonly invariants: SimInvariants;
-  readonly network: Pick<PeerNetwork, 'send' | 'restarted'>;
   /**
    * The names of all nodes that can ever join the cluster, including each name that the spare machine can
    * take.
    */
   readonly nodes: readonly NodeId[];
-  readonly voters: readonly NodeId[];
   readonly settings: Omit<NodeOptions['settings'], 'id'>;
   readonly tickMs: number;
   /** Time that new voters get to catch up before a membership change is abandoned. */
   readonly catchUpTicks: number;
   /** How many entries a node keeps behind its snapshot, unless a variant decides. By default, `snapshotEntries`. */
-  readonly keptEntries?: number;
+  readonly keptEntries: number | undefined;
   readonly mutant: ChangedNode | undefined;
+  readonly usesRpc: boolean;
+  /** Whether the cluster's limits apply to the nodes' requests. */
+  readonly countsWork: boolean;
   /** Whether the invariants are checked after every step. */
   readonly checksInvariants: boolean;
   /** Whether the nodes print their traces. */

@@ -6,16 +6,24 @@ import { TestRunner } from '../../conformance/runner/test-runner.ts';
 import { simulatedLimits, type PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
 import type { UnjudgedInfo } from '../../results/run-store/stored-run.ts';
 import { flag, labCommand } from '../../support/lab-command.ts';
-import { ReferenceProcess } from '../clocked/reference-process.ts';
 import { runClocked } from '../clocked/run-clocked.ts';
 import { changedNode } from '../reference/changed-node.ts';
 import { simulatedSingleNode } from '../conformance.ts';
 import { MessageTranslator } from '../reference/message-translator.ts';
+import { ReferenceProgram } from '../reference/reference-program.ts';
 import { generateSimRun, searchSetup, simDefaults } from '../sim-plan.ts';
 import { simulateReference, type SimOutcome } from '../sim-run.ts';
 import { generateConditions } from '../world/conditions.ts';
 import { runWithProfile } from './separate-cases.ts';
 import type { Reference, SimulationRequest, Simulator } from './simulator.ts';
+
+const withSeparateClocks = {
+  countsWork: true,
+  // Only harm counts, as for any other node, so nothing watches the node's internal state.
+  checksInvariants: false,
+  // A follower would otherwise never need the snapshots of a scenario, which cover only a few entries.
+  keptEntries: 0,
+};
 
 /** @throws LabError `usage` for an unknown mutant or variant */
 export function referenceSimulator(program: Reference): Simulator {
@@ -36,7 +44,7 @@ export function referenceSimulator(program: Reference): Simulator {
       };
     },
     runClocked: (...run) =>
-      runClocked({ createProcess: (id, ...rest) => new ReferenceProcess(id, mutant, ...rest) }, ...run),
+      runClocked((context) => new ReferenceProgram(context, { ...withSeparateClocks, mutant }), ...run),
     openCases(options) {
       let profile: ProbedProfile | undefined;
       return async (testCase) => {

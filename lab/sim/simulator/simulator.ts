@@ -7,7 +7,7 @@ import type { RunInfo } from '../../results/report/run-info.ts';
 import type { NodeRecord } from '../../results/run-store/node-record.ts';
 import type { Topic } from '../../scenario/topics.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
-import type { ClockedOptions } from '../clocked/clocked-cluster.ts';
+import type { ClockedOptions } from '../clocked/executor.ts';
 import type { ClockedRun } from '../clocked/run-clocked.ts';
 import type { JudgedProgramRun } from '../../explain/marks/identify-failure.ts';
 import type { SourceFile } from '../../formats/source-location.ts';

@@ -6,7 +6,7 @@ import { casesWithoutCrashPoints } from '../../conformance/cases/all-cases.ts';
 import { runCasesOn } from '../../conformance/runner/case-batches.ts';
 import { isDeviation } from '../../conformance/runner/test-result.ts';
 import { TestRunner } from '../../conformance/runner/test-runner.ts';
-import { ReferenceCluster } from '../reference/reference-cluster.ts';
+import { referenceCluster } from '../reference/reference-program.ts';
 import { realConditions } from '../world/conditions.ts';
 import { concludedCases, terminalOf } from '../../conformance/testdata/concluded.ts';
 
@@ -32,7 +32,7 @@ export function testOverload(seeds: readonly number[]): void {
     await using runner = new TestRunner({
       open: ({ nodes, voters, snapshotEntries, ...settings }) => {
         const conditions = { ...busy, snapshotEntries };
-        const cluster = new ReferenceCluster({
+        const cluster = referenceCluster({
           seed,
           nodes,
           voters: nodes.slice(0, voters),

@@ -4,7 +4,7 @@ import type { EpisodePlanLimits } from '../../formats/plan/generate/episode-plan
 import { allAbilities } from '../../formats/plan/generate/scenarios/source.ts';
 import { generatedKinds, type Plan } from '../../formats/plan/plan.ts';
 import type { Flow, TrafficGoal } from '../../network/links.ts';
-import type { ReferenceCluster } from '../reference/reference-cluster.ts';
+import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { simulateReference, type SimOutcome } from '../sim-run.ts';
 import { realConditions } from '../world/conditions.ts';
 import { asStore } from './as-store.ts';
@@ -38,7 +38,7 @@ export function simulateRealEpisode(
 }
 
 /** Lets `wait traffic` work as with the built-in proxy. Each message counts as a chunk, whatever its size. */
-function reportTraffic(cluster: ReferenceCluster): void {
+function reportTraffic(cluster: SimCluster): void {
   const waits = new Set<(sent: Flow) => void>();
   cluster.onEvent((event) => {
     if (event.kind === 'sent') for (const see of waits) see(event);

@@ -8,7 +8,8 @@ import {
 } from '../../adapters/endpoint.ts';
 import type { AccessPath } from '../../cluster/cluster.ts';
 import type { NodeId, Status } from '../../formats/history/history.ts';
-import { ReferenceCluster } from '../reference/reference-cluster.ts';
+import { SimCluster, type SimClusterOptions } from '../cluster/sim-cluster.ts';
+import { ReferenceProgram, type ReferenceOptions } from '../reference/reference-program.ts';
 import { raftGuarantees } from '../../formats/history/guarantees.ts';
 
 export interface StoreTraits {
@@ -21,15 +22,15 @@ export interface StoreTraits {
   readonly serviceMs?: number;
 }
 
-export class ReducedStore extends ReferenceCluster {
+export class ReducedStore extends SimCluster {
   readonly hasAdapter = true;
   readonly guarantees = raftGuarantees;
   readonly hasTransparentLinks = true;
   readonly #traits: StoreTraits;
   readonly #busyUntilMs = new Map<NodeId, number>();
 
-  constructor(options: ConstructorParameters<typeof ReferenceCluster>[0], traits: StoreTraits) {
-    super(options);
+  constructor(options: ReferenceOptions & SimClusterOptions, traits: StoreTraits) {
+    super((context) => new ReferenceProgram(context, options), options);
     this.#traits = traits;
   }
 

@@ -9,6 +9,8 @@ export interface SimContext {
   readonly time: Scheduler;
   readonly conditions: SimulatedConditions;
   readonly counts: Counts;
+  /** Whether the simulator's own random faults happen, such as lost messages, slow flushes and stalls. */
+  readonly faults: { areOn: boolean };
   /** Emits an event to the listeners, at the current virtual time. */
   readonly emit: (event: WorldEvent) => void;
 }

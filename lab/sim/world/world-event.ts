@@ -9,6 +9,7 @@ import type { RaftStatus } from '@raft-lab/node/core/status.ts';
 import type { TraceLine } from '@raft-lab/node/runtime/trace.ts';
 import type { Flow } from '../../network/links.ts';
 import type { NodeId } from '../../formats/history/history.ts';
+import type { Call } from '../../formats/history/rpc.ts';
 import type { InvariantName } from '../../check/invariants/violation.ts';
 
 /**
@@ -20,7 +21,7 @@ export type LossReason = 'network' | 'link' | 'receiver';
 export type ProcessState = 'down' | 'starting' | 'up' | 'paused';
 
 export type WorldEvent =
-  /** A node sent a message to a peer. Each copy of a duplicated message has its own id. */
+  /** The reference node sent a message to a peer. Each copy of a duplicated message has its own id. */
   | {
       readonly kind: 'sent';
       readonly id: number;
@@ -28,6 +29,17 @@ export type WorldEvent =
       readonly to: NodeId;
       readonly message: Message;
     }
+  /** Any other node sent a line. It ends with `delivered` or `lost`. */
+  | {
+      readonly kind: 'sent-line';
+      readonly id: number;
+      readonly from: NodeId;
+      readonly to: NodeId;
+      readonly line: Buffer;
+      /** Undefined if the request is not valid. */
+      readonly rpc: { readonly request: Call; readonly isResponse: boolean } | undefined;
+    }
+  | { readonly kind: 'delivered'; readonly id: number }
   /**
    * A message will arrive at `atNs`, unless a link fault is injected first. This event is not emitted while a
    * link fault is holding the message back.
@@ -70,6 +82,10 @@ export type WorldEvent =
     }
   /** Trace lines that the node printed. Emitted only if tracing is enabled. */
   | { readonly kind: 'trace'; readonly node: NodeId; readonly lines: readonly TraceLine[] }
+  /** A student's node printed a line. */
+  | { readonly kind: 'printed'; readonly node: NodeId; readonly text: string }
+  /** The field `state` of a guest's response. */
+  | { readonly kind: 'inspected'; readonly node: NodeId; readonly state: unknown }
   /** A link fault was injected or lifted. `flows` lists every link direction that is now cut. */
   | { readonly kind: 'cut'; readonly flows: readonly Flow[] }
   | {

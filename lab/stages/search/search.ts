@@ -40,7 +40,7 @@ export interface Search {
   readonly ignoredRules?: readonly RaftRuleName[];
   /** Whether the search ends with the first seed that exceeds its budget, although a later one might prove a bug. */
   readonly stopsAtLimit?: boolean;
-  /** The search ends with the seed at which the nodes have done this much work (`lab/sim/incarnation/limits.ts`). */
+  /** The search ends with the seed at which the nodes have done this much work (`lab/sim/cluster/limits.ts`). */
   readonly workMax?: number;
   readonly workers?: number;
   /** The command that replays `folder`. If it is set, each reported run is stored there as `seed-N`. */

@@ -4,7 +4,7 @@ import { smallRunInfo } from '../../results/report/testdata/small-run.ts';
 import { run } from '../../run/run.ts';
 import { changedNode } from '../../sim/reference/changed-node.ts';
 import { realConditions } from '../../sim/world/conditions.ts';
-import { ReferenceCluster } from '../../sim/reference/reference-cluster.ts';
+import { referenceCluster } from '../../sim/reference/reference-program.ts';
 import type { openRun } from '../open-run.ts';
 import { RunHistory } from '../run-history.ts';
 import { startClusterWith, type ClusterSettings } from '../start-cluster.ts';
@@ -15,7 +15,7 @@ export const openSimulated: typeof openRun = ({ mutant, variant, keepGoing = fal
   Promise.resolve({
     directory: smallRunInfo.directory,
     start(signal, driver) {
-      const cluster = new ReferenceCluster({
+      const cluster = referenceCluster({
         ...plan,
         conditions: realConditions,
         checksInvariants: false,

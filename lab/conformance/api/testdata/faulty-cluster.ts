@@ -9,7 +9,8 @@ import type { NodeId } from '../../../formats/history/history.ts';
 import type { RpcResponse } from '../../../formats/history/rpc.ts';
 import { mutantNamed } from '../../../support/mutants.ts';
 import { realConditions } from '../../../sim/world/conditions.ts';
-import { ReferenceCluster } from '../../../sim/reference/reference-cluster.ts';
+import { SimCluster } from '../../../sim/cluster/sim-cluster.ts';
+import { ReferenceProgram } from '../../../sim/reference/reference-program.ts';
 import type { WorldEvent } from '../../../sim/world/world-event.ts';
 import {
   EndpointError,
@@ -56,7 +57,7 @@ export interface Fault {
 /** How long `stop` waits before it kills a node that ignores SIGTERM. */
 const stopMs = 5_000;
 
-export class FaultyCluster extends ReferenceCluster {
+export class FaultyCluster extends SimCluster {
   readonly running = new Set<NodeId>();
   /** The most recently elected leader. */
   leader: NodeId | undefined;
@@ -65,14 +66,11 @@ export class FaultyCluster extends ReferenceCluster {
   readonly #exitListeners: ((exit: NodeExit) => void)[] = [];
 
   constructor(fault: Fault = {}) {
-    const { mutant } = fault;
-    super({
+    const mutant = fault.mutant === undefined ? undefined : mutantNamed(fault.mutant);
+    super((context) => new ReferenceProgram(context, { mutant, checksInvariants: false, isTraced: true }), {
       ...examinedCluster,
       seed: 2,
       conditions: realConditions,
-      checksInvariants: false,
-      isTraced: true,
-      ...(mutant === undefined ? {} : { mutant: mutantNamed(mutant) }),
     });
     this.#fault = fault;
     this.onEvent((event) => this.#onWorldEvent(event));

@@ -1,9 +1,10 @@
-/** The student's clerks. They share one process that never restarts, and have a network of their own. */
+/** The student's clerks. They share one process that never restarts, and their messages wait apart from those between nodes. */
 import { type ClerkCall, clerkResultSchema, describeCall, servedKey } from './clerk-call.ts';
 import { ClerkHistory } from './clerk-history.ts';
 import type { ClerkOperation } from '../../../scenario/actions/clocks.ts';
 import type { Settings } from '../../../scenario/scenario.ts';
-import { ClockedNetwork, type ClockedDelivery, type ClockedMessage } from '../clocked-network.ts';
+import { PendingMessages, type ClockedDelivery, type ClockedMessage } from '../pending-messages.ts';
+import { linePayload } from '../../cluster/peer-message.ts';
 import { ClockedNode } from '../clocked-node.ts';
 import type { ServiceApi } from '../../../formats/recording/source-map.ts';
 import { SentRequests } from './sent-requests.ts';
@@ -21,7 +22,7 @@ export class Clerks {
   /** False if `maxraftstate` is -1. */
   readonly mayCompact: boolean;
   readonly history: ClerkHistory;
-  readonly network: ClockedNetwork;
+  readonly messages: PendingMessages;
   /** What happens to each clerk's responses, if they are not delivered. */
   readonly interference = new Map<number, ClockedDelivery>();
   /** The terms whose leaders have outlasted any lease. */
@@ -44,7 +45,10 @@ export class Clerks {
     this.mayCompact = compactEvery < Infinity;
     this.history = new ClerkHistory(api);
     // As in the course, a call waits for its handler. But the course lets an isolated leader's handler block for ever.
-    this.network = new ClockedNetwork({ isCut: () => false, timesOut: ({ callee }) => isolated.has(callee) });
+    this.messages = new PendingMessages({
+      isCut: () => false,
+      timesOut: ({ callee }) => isolated.has(callee),
+    });
     this.#padding = ' '.repeat(
       Math.max(0, (raftStateBytesMax - overheadBytes.state) / compactEvery - overheadBytes.entry),
     );
@@ -58,7 +62,7 @@ export class Clerks {
 
   /** Whether the node is handling a request of a clerk. */
   awaits(node: ClockedNode): boolean {
-    return this.network.isHandling(node, this.host);
+    return this.messages.isHandling(node, this.host);
   }
 
   /** The clerk must have no pending call. */
@@ -66,7 +70,7 @@ export class Clerks {
     const call = this.history.begin(clerk, operation);
     const key = operation.key === servedKey ? servedKey : operation.key + this.#padding;
     const body = JSON.stringify({ clerk, ...call.input, key });
-    this.host.process.serve(
+    this.host.simulated.serve(
       { method: 'POST', path: describeCall(call), body, timeoutMs: Infinity },
       (reply) => {
         if (reply !== 'closed') this.history.end(call, clerkResultSchema.parse(parseJson(reply.body)));
@@ -77,22 +81,23 @@ export class Clerks {
 
   /** Decides the delivery of the open requests, and passes on the responses. */
   exchange(deliveryOf: (request: ClockedMessage) => ClockedDelivery): Promise<void> {
-    for (const message of this.network.sent) {
-      const call = message.what === 'requests' ? this.pendingOf(message.clerk) : undefined;
-      if (call !== undefined) this.#sent.add(call, message.line);
+    for (const { what, clerk, message } of this.messages.sent) {
+      const [call, { line }] = [what === 'requests' ? this.pendingOf(clerk) : undefined, message.payload];
+      if (call !== undefined && line !== undefined) this.#sent.add(call, line.bytes);
     }
-    return this.network.roundTrip((message) =>
+    return this.messages.roundTrip((message) =>
       message.what === 'requests' ? deliveryOf(message) : (this.interference.get(message.clerk) ?? 'deliver'),
     );
   }
 
   /** Executes a line `resend`. No clerk waits for the responses. Returns whether any request could be copied. */
-  async resend({ process, clock }: ClockedNode): Promise<boolean> {
+  async resend({ id: to, simulated, clock }: ClockedNode): Promise<boolean> {
     const late = this.#sent.late();
     for (const { call, line } of late) {
-      if (!process.isUp) break;
+      if (!simulated.isUp) break;
       this.#resent.push(call);
-      process.handle(line, () => undefined);
+      const [from, payload] = [this.host.id, linePayload(line)];
+      simulated.receive({ from, to, payload, call: undefined, isResponse: false });
       await clock.drain();
     }
     return late.length > 0;
@@ -109,6 +114,6 @@ export class Clerks {
 
   async heal(): Promise<void> {
     this.interference.clear();
-    await this.network.release();
+    await this.messages.release();
   }
 }

@@ -1,7 +1,7 @@
 /** The line `serve`: one clerk works on a healthy cluster, which must keep the limits of the course's tester. */
 import { z } from 'zod';
 import { parseJson } from '../../../support/parse-json.ts';
-import type { ClockedCluster } from '../clocked-cluster.ts';
+import type { ClockedExecutor } from '../executor.ts';
 import type { ClockedNode } from '../clocked-node.ts';
 import type { Harm } from '../harm.ts';
 import { runUntil, tick } from '../healed.ts';
@@ -21,46 +21,46 @@ const sizesSchema = z.object({ state: z.number(), snapshot: z.number() });
 
 /** Returns false if clerks have worked before, because the limits would then be too low. */
 export async function serveOperations(
-  cluster: ClockedCluster,
+  executor: ClockedExecutor,
   clerks: Clerks,
   count: number,
 ): Promise<boolean> {
-  if (clerks.history.calls.length > 0 || !(await runUntil(cluster, () => cluster.leader !== undefined)))
+  if (clerks.history.calls.length > 0 || !(await runUntil(executor, () => executor.leader !== undefined)))
     return false;
   for (let done = 0; done < count; done++) {
     // The story of the run tells only the last operation.
     clerks.history.takeReturned();
-    if (!(await perform(cluster, clerks, done % 2 === 0 ? 'put' : 'get'))) return false;
+    if (!(await perform(executor, clerks, done % 2 === 0 ? 'put' : 'get'))) return false;
   }
-  await runUntil(cluster, () => false, settleMs);
-  for (const node of cluster.connected) {
+  await runUntil(executor, () => false, settleMs);
+  for (const node of executor.connected) {
     const sizes = await sizesOf(node);
     if (sizes === undefined) return false;
     const seen = describeExcess(sizes, clerks.mayCompact);
     if (seen === undefined) continue;
     const witness = { node: node.id };
-    cluster.end({
+    executor.end({
       harm: { kind: 'too-large', seen: `After ${count} operations on one key, ${node.id} ${seen}.`, witness },
     });
   }
-  return cluster.ending() === undefined;
+  return executor.ending() === undefined;
 }
 
-async function perform(cluster: ClockedCluster, clerks: Clerks, f: 'put' | 'get'): Promise<boolean> {
-  const { leader } = cluster;
+async function perform(executor: ClockedExecutor, clerks: Clerks, f: 'put' | 'get'): Promise<boolean> {
+  const { leader } = executor;
   const term = leader?.term;
-  const requestsBefore = clerks.network.requestsAt(leader);
+  const requestsBefore = clerks.messages.requestsAt(leader);
   const call = clerks.begin(1, { f, key: servedKey });
-  for (const _ of cluster.ticks(operationMsMax)) {
+  for (const _ of executor.ticks(operationMsMax)) {
     if (call.result !== undefined) break;
-    await tick(cluster);
+    await tick(executor);
   }
   if (call.result?.err !== 'ErrMaybe') return call.result !== undefined;
-  for (const node of cluster.running) await node.poll();
+  for (const node of executor.running) await node.poll();
   // A correct clerk may be unsure after an election, or after a timeout that is short for the lab's network.
-  const isStable = cluster.running.every((node) => node.term === term);
-  if (isStable && clerks.network.requestsAt(leader) === requestsBefore + 1)
-    cluster.end({ harm: needlessMaybe(call) });
+  const isStable = executor.running.every((node) => node.term === term);
+  if (isStable && clerks.messages.requestsAt(leader) === requestsBefore + 1)
+    executor.end({ harm: needlessMaybe(call) });
   return true;
 }
 
@@ -72,9 +72,9 @@ function needlessMaybe(call: ClerkCall): Harm {
   };
 }
 
-async function sizesOf({ process, clock }: ClockedNode): Promise<z.infer<typeof sizesSchema> | undefined> {
+async function sizesOf({ simulated, clock }: ClockedNode): Promise<z.infer<typeof sizesSchema> | undefined> {
   let body = '';
-  process.serve({ method: 'GET', path: '/sizes', timeoutMs: Infinity }, (reply) => {
+  simulated.serve({ method: 'GET', path: '/sizes', timeoutMs: Infinity }, (reply) => {
     if (reply !== 'closed') body = reply.body;
   });
   await clock.drain();

@@ -22,7 +22,10 @@ export class DiskFixture {
     } as const;
     const { time, counts } = this;
     const conditions = { ...realConditions, disk };
-    this.disk = new SimDisk({ time, seed, conditions, counts, emit: () => undefined }, 'n1');
+    this.disk = new SimDisk(
+      { time, seed, conditions, counts, faults: { areOn: true }, emit: () => undefined },
+      'n1',
+    );
   }
 
   /** Mounts the disk for a new process. Operations of the previous process no longer complete. */

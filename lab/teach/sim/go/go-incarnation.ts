@@ -1,21 +1,20 @@
 /** Runs a student's Go module as a node: translates between the simulator and the module's frames. */
 import type { EndpointRequest, EndpointResponse } from '../../../adapters/endpoint.ts';
+import { stacksMark } from '../../../formats/history/stacks.ts';
 import { traitsPath, type GoProgram } from './go-program.ts';
 import type { ExceededLimit, SourceLine } from '../../../formats/recording/program-run.ts';
 import type { Block } from './block-lines.ts';
 import { Frame } from './frames.ts';
 import { GoInstance } from './go-instance.ts';
-import {
-  clusterToken,
-  type Incarnation,
-  type IncarnationHost,
-  type NodeInput,
-} from '../../../sim/incarnation/incarnation.ts';
-import { ProgramExit } from '../../../sim/incarnation/program-exit.ts';
-import { LimitExceeded, outOfMemory, workOf } from '../../../sim/incarnation/limits.ts';
+import type { NodeInput, NodeProcess } from '../../../sim/cluster/node-process.ts';
+import { clusterToken } from '../../../sim/cluster/sim-program.ts';
+import type { ProgramHost } from '../machine/program-machine.ts';
+import { ProgramExit } from '../../../sim/cluster/program-exit.ts';
+import { LimitExceeded, outOfMemory, workOf } from '../../../sim/cluster/limits.ts';
 import { nameOf } from '../../../explain/marks/source-lines.ts';
-import { GoObserver } from './go-observer.ts';
+import { GoObserver, type StallRules } from './go-observer.ts';
 import { GoRecorder } from './go-recorder.ts';
+import { readStacks } from './go-stacks.ts';
 import { Hang, HangWatch } from './hang-watch.ts';
 
 /**
@@ -26,8 +25,9 @@ const garbage = { perStep: 3_000, perByte: 8, collectedAt: 12 * 2 ** 20 };
 /** Go exits with this code after a panic. */
 const crashCode = 2;
 
-export class GoIncarnation implements Incarnation {
-  readonly #host: IncarnationHost;
+export class GoIncarnation implements NodeProcess {
+  readonly #program: GoProgram;
+  readonly #host: ProgramHost;
   readonly #instance: GoInstance;
   readonly #observer: GoObserver;
   readonly #recorder: GoRecorder | undefined;
@@ -36,12 +36,13 @@ export class GoIncarnation implements Incarnation {
   #garbage = 0;
   #isReady = false;
 
-  constructor(program: GoProgram, host: IncarnationHost) {
+  constructor(program: GoProgram, host: ProgramHost, stalls: StallRules) {
     const { id, seed, disk, output, context } = host;
     const { voters, electionMs, snapshotEntries, recordsStacks, usage } = context;
     if (!disk.files.has(traitsPath)) disk.create(traitsPath, Buffer.from(program.traits));
+    this.#program = program;
     this.#host = host;
-    this.#observer = new GoObserver({ ...host, program });
+    this.#observer = new GoObserver(program, host, stalls);
     this.#recorder = host.recorder && new GoRecorder(host.recorder, program);
     this.#instance = new GoInstance(program, {
       seed,
@@ -56,7 +57,7 @@ export class GoIncarnation implements Incarnation {
         RAFT_CLUSTER_TOKEN: clusterToken,
         RAFT_ELECTION_MS: electionMs.join('-'),
         RAFT_SNAPSHOT_ENTRIES: snapshotEntries,
-        RAFT_LAB_STACKS: Number(recordsStacks === true),
+        RAFT_LAB_STACKS: Number(recordsStacks),
         RAFT_LAB_PACKAGE: program.packagePath,
       },
       print: (text) => {
@@ -70,15 +71,18 @@ export class GoIncarnation implements Incarnation {
         host.recorder?.output({ kind: 'disk', operation: 'flush' });
         host.flushed(data);
       },
-      receive: (kind, frameId, data) => this.#receive(kind, frameId, data),
+      receive: (kind, frameId, data) => this.#takeFrame(kind, frameId, data),
     });
   }
 
-  get wakeNs(): number {
-    return this.#instance.wakeNs;
+  receive(input: NodeInput): void {
+    this.#host.run(() => {
+      this.#step(input);
+      this.#host.wakeAt(this.#instance.wakeNs);
+    });
   }
 
-  step(input: NodeInput): void {
+  #step(input: NodeInput): void {
     const [kind, id, data] = frameOf(input);
     this.#recorder?.begin(input);
     this.#run(() => {
@@ -98,17 +102,27 @@ export class GoIncarnation implements Incarnation {
     });
   }
 
-  dumpStacks(): string {
-    return this.#run(() => this.#observer.dump(this.#instance).text);
+  dumpStacks(): void {
+    this.#host.output.note(`${stacksMark}\n${this.#stacks()}`);
+  }
+
+  waitingLine(): SourceLine | undefined {
+    return readStacks(this.#stacks(), this.#program).find(
+      ({ createdAt, frames }) => createdAt === undefined && frames.length > 0,
+    )?.frames[0];
   }
 
   findDeadlocks(sinceNs: number): void {
     this.#run(() => this.#observer.findDeadlocks(this.#instance, sinceNs));
   }
 
-  lastLine(kind: ExceededLimit['kind']): SourceLine | undefined {
+  locateLimit(kind: ExceededLimit['kind']): {
+    readonly at: SourceLine | undefined;
+    readonly clause?: string;
+  } {
     const busiest = kind === 'run-work' ? this.#observer.busiestLine(this.#instance) : undefined;
-    return busiest ?? this.#observer.lastLine(this.#instance);
+    const at = busiest ?? this.#observer.lastLine(this.#instance);
+    return at === undefined ? { at } : { at, clause: `it was busy at ${nameOf(at)}` };
   }
 
   crashed(): void {
@@ -123,7 +137,7 @@ export class GoIncarnation implements Incarnation {
     this.#instance.memory.release();
   }
 
-  #receive(kind: number, id: number, data: Buffer): void {
+  #takeFrame(kind: number, id: number, data: Buffer): void {
     const host = this.#host;
     this.#recorder?.receive(kind, id, data);
     if (kind === Frame.peerRequest || kind === Frame.peerNotice) {
@@ -131,7 +145,7 @@ export class GoIncarnation implements Incarnation {
       host.context.usage.addWork(workOf.request);
       const [to, stack] = [host.context.voters.toSorted()[id], this.#observer.sent(data)];
       if (kind === Frame.peerRequest) this.#recorder?.sent(to ?? '', data, stack?.frames[0]);
-      host.send(to, data, stack);
+      host.call(to, data, stack);
     } else if (kind === Frame.peerResponse) {
       this.#garbage += garbage.perByte * data.length;
       this.#observer.responded(data);
@@ -144,6 +158,10 @@ export class GoIncarnation implements Incarnation {
       this.#isReady = true;
       host.ready();
     } else this.#observer.receive(kind, id, data);
+  }
+
+  #stacks(): string {
+    return this.#run(() => this.#observer.dump(this.#instance).text);
   }
 
   #exitFor(hang: string): ProgramExit {
@@ -181,12 +199,14 @@ export class GoIncarnation implements Incarnation {
 
 function frameOf(input: NodeInput): [kind: number, id?: number, data?: Uint8Array | undefined] {
   switch (input.kind) {
+    case 'start':
+      return [Frame.none];
     case 'timer':
       return [input.endsStalls === true ? Frame.resume : Frame.none];
     case 'request':
-      return [Frame.peerRequest, input.id, input.line];
+      return [Frame.peerRequest, input.id, input.payload.line?.bytes];
     case 'response':
-      return [Frame.peerResponse, input.id, input.line];
+      return [Frame.peerResponse, Number(input.request.line?.fields.id), input.payload?.line?.bytes];
     case 'client':
       return [Frame.clientRequest, input.id, requestText(input.request)];
   }

@@ -5,10 +5,10 @@
 import { seededRandom } from '@raft-lab/workloads';
 import { Frame } from './frames.ts';
 import { ModuleMemory } from './module-memory.ts';
-import { ProgramExit } from '../../../sim/incarnation/program-exit.ts';
+import { ProgramExit } from '../../../sim/cluster/program-exit.ts';
 import { fuelPerCall } from './limit-module.ts';
-import { memoryMebibytesMax, workOf, type Usage } from '../../../sim/incarnation/limits.ts';
-import { dataFolder } from '../../../sim/incarnation/memory-disk.ts';
+import { memoryMebibytesMax, workOf, type Usage } from '../../../sim/cluster/limits.ts';
+import { dataFolder } from '../machine/memory-disk.ts';
 import { errno, homeFolder, NodeFiles, workingFolder, type FileHost } from './node-files.ts';
 import { fileFunctions } from './wasi-files.ts';
 import { wasm, type WasmModule } from './web-assembly.ts';

@@ -3,7 +3,8 @@ import type { NodeId } from '../../../formats/history/history.ts';
 import { rpcRequestSchema, rpcResponseSchema } from '../../../formats/history/rpc.ts';
 import { parseJson } from '../../../support/parse-json.ts';
 import { nsPerMs } from '../../../sim/world/virtual-time.ts';
-import type { ProgramContext } from '../../../sim/incarnation/program-context.ts';
+import type { Place } from '../../../sim/cluster/observations.ts';
+import type { ClusterContext } from '../../../sim/cluster/sim-program.ts';
 import type { GoProgram } from './go-program.ts';
 import type {
   SourceStack,
@@ -15,7 +16,7 @@ import type { Block } from './block-lines.ts';
 import { Frame } from './frames.ts';
 import type { GoInstance } from './go-instance.ts';
 import { readStacks } from './go-stacks.ts';
-import type { IncarnationHost } from '../../../sim/incarnation/incarnation.ts';
+import type { ProgramHost } from '../machine/program-machine.ts';
 import type { LockCounts } from './hang-watch.ts';
 import { busiestBlock } from '../../../explain/marks/source-lines.ts';
 import { StallSchedule } from './stall-schedule.ts';
@@ -31,12 +32,20 @@ function requestIn(line: Uint8Array): NodeStep['request'] {
   return call && { ...call, from: String(call.from) };
 }
 
+export interface StallRules {
+  /** Whether the seed's stall with this ID may happen. */
+  readonly allows: (id: string) => boolean;
+  /** Whether the goroutine that has reached this place stops until a scenario resumes it. */
+  readonly holds: (place: Place) => boolean;
+}
+
 export class GoObserver {
-  readonly #context: ProgramContext;
+  readonly #context: ClusterContext;
   readonly #program: GoProgram;
   readonly #node: NodeId;
   readonly #incarnation: number;
   readonly #schedule: StallSchedule;
+  readonly #rules: StallRules;
   /** The address of `schedule.Counters`. */
   #counters: number | undefined;
   #lastStack: { readonly id: number; readonly text: string } | undefined;
@@ -49,27 +58,28 @@ export class GoObserver {
   readonly #sent: NodeStep['sent'][number][] = [];
   #response: NodeStep['response'];
 
-  constructor({ context, program, id, number, seed }: IncarnationHost & { readonly program: GoProgram }) {
+  constructor(program: GoProgram, { context, id, incarnation, seed }: ProgramHost, rules: StallRules) {
+    this.#rules = rules;
     this.#context = context;
     this.#program = program;
     this.#node = id;
-    this.#incarnation = number;
+    this.#incarnation = incarnation;
     this.#schedule = new StallSchedule(seed);
   }
 
   /** Returns the nanoseconds for which the goroutine that has reached a site must wait, or -1 if it is held. */
   stall(site: number, isStarting: boolean): number {
-    const { isFaulty, allowsStall, holds, observed } = this.#context;
+    const { faults, observed } = this.#context;
     const place = this.#program.sites[site - 1];
-    if (place !== undefined && holds?.(place) === true) return -1;
-    if (!isFaulty || place === undefined || place.kind === 'loop') return 0;
+    if (place !== undefined && this.#rules.holds(place)) return -1;
+    if (!faults.areOn || place === undefined || place.kind === 'loop') return 0;
     const durationNs = Math.min(
       this.#schedule.draw(site, place.kind),
       isStarting ? startingStallNsMax : Infinity,
     );
     if (durationNs === 0) return 0;
     const id = `${this.#node}.${this.#incarnation}.${site}.${this.#schedule.passesOf(site)}`;
-    if (!allowsStall(id)) return 0;
+    if (!this.#rules.allows(id)) return 0;
     const { kind, ...at } = place;
     observed.stalls.push({ ...this.#now(), id, durationNs, at, kind });
     return durationNs;
@@ -110,14 +120,14 @@ export class GoObserver {
   }
 
   responded(line: Buffer): void {
-    if (this.#context.recordsStacks === true)
+    if (this.#context.recordsStacks)
       this.#response = rpcResponseSchema.safeParse(parseJson(line.toString())).data;
   }
 
   /** Returns the blocks that have begun since the last call, if stacks are recorded. */
   takeBlocks({ memory }: GoInstance): Block[] {
     const { blocks } = this.#program;
-    if (this.#context.recordsStacks !== true || this.#counters === undefined) return [];
+    if (!this.#context.recordsStacks || this.#counters === undefined) return [];
     const [before, counts] = [this.#blockCounts, new Uint32Array(blocks.length)];
     memory
       .slice(this.#counters + counterBytes * counter.firstBlock, counts.byteLength)
@@ -129,7 +139,7 @@ export class GoObserver {
   /** @param requestLine the peer's request with which the step began */
   endStep(blocks: readonly Block[], requestLine: Uint8Array | undefined): void {
     const { recordsStacks, observed } = this.#context;
-    if (recordsStacks !== true) return;
+    if (!recordsStacks) return;
     const [changes, sent, response] = [this.#changes.splice(0), this.#sent.splice(0), this.#response];
     this.#response = undefined;
     if (changes.length + sent.length === 0 && (requestLine ?? response) === undefined) return;
@@ -181,7 +191,7 @@ export class GoObserver {
     this.#heldLocks = [];
     instance.call('reportLocks');
     const locks = this.#heldLocks.filter(({ sinceNs }) => sinceNs <= heldSinceNs);
-    const keepsStacks = this.#context.recordsStacks === true && this.#program.service !== undefined;
+    const keepsStacks = this.#context.recordsStacks && this.#program.service !== undefined;
     if (locks.length === 0 && !keepsStacks) return;
     const { text, isComplete } = this.dump(instance);
     const stacks = this.#stacksIn(text);

@@ -7,10 +7,10 @@ import { LabError, messageOf } from '../../../support/lab-error.ts';
 import { Frame } from './frames.ts';
 import { GoInstance, type CompiledModule } from './go-instance.ts';
 import { limitModule } from './limit-module.ts';
-import { LimitExceeded, Usage } from '../../../sim/incarnation/limits.ts';
-import { dataFolder, MemoryDisk } from '../../../sim/incarnation/memory-disk.ts';
-import { OutputCollector } from '../../../sim/incarnation/node-output.ts';
-import { ProgramExit } from '../../../sim/incarnation/program-exit.ts';
+import { LimitExceeded, Usage } from '../../../sim/cluster/limits.ts';
+import { dataFolder, MemoryDisk } from '../machine/memory-disk.ts';
+import { OutputCollector } from '../machine/node-output.ts';
+import { ProgramExit } from '../../../sim/cluster/program-exit.ts';
 import { wasm, type WasmModule } from './web-assembly.ts';
 
 /** A compiled program can be posted to a worker, which then shares the compiled code. */

@@ -4,9 +4,9 @@ import type { Fields, Input, SourceLine, Value } from '../../../formats/recordin
 import type { SourceMap } from '../../../formats/recording/source-map.ts';
 import { parseJson } from '../../../support/parse-json.ts';
 import { clientEvent } from '../guest/protocol.ts';
-import type { NodeInput } from '../../../sim/incarnation/incarnation.ts';
+import type { NodeInput } from '../../../sim/cluster/node-process.ts';
 import type { Crash } from '../../../formats/recording/program-run.ts';
-import type { IncarnationRecorder } from '../../../sim/incarnation/recorder.ts';
+import type { IncarnationRecorder } from '../machine/recorder.ts';
 import { linesOf, type Block } from './block-lines.ts';
 import { Frame } from './frames.ts';
 import { readStacks } from './go-stacks.ts';
@@ -29,12 +29,9 @@ function messageIn(line: Uint8Array): Fields {
 export class GoRecorder {
   readonly #recorder: IncarnationRecorder;
   readonly #program: SourceMap;
-  /** The receiver of each request of the node, by its ID. */
-  readonly #receivers = new Map<unknown, string>();
   /** The sender of each request to the node, by the number of its frame. */
   readonly #senders = new Map<number, string>();
   #blocks: readonly Block[] = [];
-  #hasStarted = false;
 
   constructor(recorder: IncarnationRecorder, program: SourceMap) {
     this.#recorder = recorder;
@@ -42,8 +39,7 @@ export class GoRecorder {
   }
 
   begin(input: NodeInput): void {
-    this.#recorder.begin(this.#hasStarted ? this.#inputOf(input) : { kind: 'start' });
-    this.#hasStarted = true;
+    this.#recorder.begin(this.#inputOf(input));
   }
 
   receive(kind: number, id: number, data: Buffer): void {
@@ -63,9 +59,7 @@ export class GoRecorder {
   }
 
   sent(peer: string, line: Buffer, at: SourceLine | undefined): void {
-    const message = messageIn(line);
-    this.#receivers.set(message.id, peer);
-    this.#recorder.output({ kind: 'request', peer, message, at });
+    this.#recorder.output({ kind: 'request', peer, message: messageIn(line), at });
   }
 
   replied(client: number, status: number, body: string): void {
@@ -85,18 +79,16 @@ export class GoRecorder {
   }
 
   #inputOf(input: NodeInput): Input {
+    if (input.kind === 'start') return input;
     if (input.kind === 'client') {
       const asked = clientEvent(input.request);
       const { event, ...details } = typeof asked === 'string' ? { event: input.request.path } : asked;
       return { kind: 'client', client: input.id, operation: event, details: details as Fields };
     }
     // A call without a response has timed out.
-    if (input.kind === 'timer' || input.line === undefined) return { kind: 'timer' };
-    const { kind, id } = input;
-    const message = messageIn(input.line);
-    if (kind === 'response') return { kind, peer: this.#receivers.get(id) ?? '', message };
-    const peer = typeof message.from === 'string' ? message.from : '';
-    this.#senders.set(id, peer);
-    return { kind, peer, message };
+    if (input.kind === 'timer' || input.payload?.line === undefined) return { kind: 'timer' };
+    const { kind, peer } = input;
+    if (kind === 'request') this.#senders.set(input.id, peer);
+    return { kind, peer, message: messageIn(input.payload.line.bytes) };
   }
 }

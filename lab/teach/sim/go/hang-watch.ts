@@ -2,7 +2,7 @@
  * Recognizes a node that computes for ever while it holds a lock. A cheap endless loop is made to sleep, and shows
  * as a deadlock. An expensive one would reach a limit first, which proves nothing.
  */
-import { describeWork } from '../../../sim/incarnation/limits.ts';
+import { describeWork } from '../../../sim/cluster/limits.ts';
 
 /** No Raft does this much work in one critical section. It takes longer than an election timeout. */
 const lockedWorkMax = 2e8;

@@ -4,7 +4,7 @@
  * calls the import `lab.refuel` at zero. Each call and each backward jump of a Go function passes the
  * start of a loop (see `shorten-jumps.ts`). An instruction that copies or fills memory counts by its length.
  */
-import { memoryMebibytesMax } from '../../../sim/incarnation/limits.ts';
+import { memoryMebibytesMax } from '../../../sim/cluster/limits.ts';
 import { shortenJumps } from './shorten-jumps.ts';
 import { encode, op, WasmReader } from './wasm-binary.ts';
 

@@ -1,4 +1,4 @@
-import { memoryMebibytesMax } from '../../../sim/incarnation/limits.ts';
+import { memoryMebibytesMax } from '../../../sim/cluster/limits.ts';
 import { wasm, type WasmMemory } from './web-assembly.ts';
 
 const pageBytes = 2 ** 16;

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { MemoryDisk } from '../../../sim/incarnation/memory-disk.ts';
+import { MemoryDisk } from '../machine/memory-disk.ts';
 import { errno, NodeFiles } from './node-files.ts';
 
 function open(disk = new MemoryDisk()) {

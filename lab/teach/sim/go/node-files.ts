@@ -5,7 +5,7 @@
  */
 import { posix } from 'node:path';
 import type { DiskFailure } from '../../../formats/plan/plan.ts';
-import { dataFolder, type DiskFile, type MemoryDisk } from '../../../sim/incarnation/memory-disk.ts';
+import { dataFolder, type DiskFile, type MemoryDisk } from '../machine/memory-disk.ts';
 
 /** WASI's error numbers. 0 means success. */
 export const errno = {

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { LimitExceeded } from '../../../sim/incarnation/limits.ts';
+import { LimitExceeded } from '../../../sim/cluster/limits.ts';
 import { Backlog } from './backlog.ts';
 
 function handleEvents(elapsedMs: (event: number) => number, cpuMs: number | undefined): void {

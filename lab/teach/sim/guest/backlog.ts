@@ -2,7 +2,7 @@
  * Stops a guest that computes for longer than its events are apart. The lab cannot count a guest's instructions, so
  * this limit is on CPU time. Waiting for a CPU does not count wherever the lab can measure that.
  */
-import { LimitExceeded } from '../../../sim/incarnation/limits.ts';
+import { LimitExceeded } from '../../../sim/cluster/limits.ts';
 import type { CpuMeter, Guest } from './guest.ts';
 
 /** Six times what one event can add, so that a single pause, as for garbage collection, never stops a guest. */

@@ -14,11 +14,12 @@ import { nsPerMs } from '../../../sim/world/virtual-time.ts';
 import type { SourceLine } from '../../../formats/recording/program-run.ts';
 import { GuestObserver } from './guest-observer.ts';
 import { GuestRecorder, type PeerRequest } from './guest-recorder.ts';
-import type { Incarnation, IncarnationHost, NodeInput } from '../../../sim/incarnation/incarnation.ts';
+import type { NodeInput, NodeProcess } from '../../../sim/cluster/node-process.ts';
+import type { ProgramHost } from '../machine/program-machine.ts';
 import { reportCrash } from '../../../support/crash-watch.ts';
-import { ProgramExit } from '../../../sim/incarnation/program-exit.ts';
-import { LimitExceeded } from '../../../sim/incarnation/limits.ts';
-import { dataFolder, type DiskFile } from '../../../sim/incarnation/memory-disk.ts';
+import { ProgramExit } from '../../../sim/cluster/program-exit.ts';
+import { LimitExceeded } from '../../../sim/cluster/limits.ts';
+import { dataFolder, type DiskFile } from '../machine/memory-disk.ts';
 import { sourcesOf, stuckLine } from '../../../explain/marks/source-lines.ts';
 
 /** The simulation protocol promises this interval. */
@@ -36,10 +37,16 @@ interface Queued {
   readonly peer?: string;
 }
 
-export class GuestIncarnation implements Incarnation {
-  wakeNs = 0;
+interface GuestOptions {
+  /** For the inputs that wait at the same time. By default, that of arrival. */
+  readonly order: InputOrder | undefined;
+  /** Whether the guest reports its state. */
+  readonly inspects: boolean;
+}
+
+export class GuestIncarnation implements NodeProcess {
   readonly #program: GuestProgram;
-  readonly #host: IncarnationHost;
+  readonly #host: ProgramHost;
   readonly #guest: Guest;
   readonly #usage: GuestUsage;
   readonly #backlog: Backlog;
@@ -52,17 +59,15 @@ export class GuestIncarnation implements Incarnation {
   readonly #clients = new Map<number, { readonly path: string; dueNs: number }>();
   readonly #requests = new Map<number, PeerRequest>();
   readonly #isOrdered: boolean;
-  /** Undefined once the guest has got it. */
-  #start: GuestEvent | undefined;
+  readonly #start: GuestEvent;
   #nextTickNs: number;
   /** With an order, a restarted node is busy until its first tick, which can then precede any other input. */
   readonly #busyUntilNs: number;
   #lastLine: SourceLine | undefined;
 
-  /** @param order for the inputs that wait at the same time; by default, that of arrival */
-  constructor(program: GuestProgram, host: IncarnationHost, order?: InputOrder) {
+  constructor(program: GuestProgram, host: ProgramHost, { order, inspects }: GuestOptions) {
     const { id, seed, disk, context } = host;
-    const { nodes, voters, heartbeatMs, electionMs, snapshotEntries, recordsStacks = false } = context;
+    const { nodes, voters, heartbeatMs, electionMs, snapshotEntries, recordsStacks } = context;
     this.#program = program;
     this.#host = host;
     this.#observer = new GuestObserver(program, host);
@@ -79,52 +84,48 @@ export class GuestIncarnation implements Incarnation {
       journal: records.map((record): unknown => JSON.parse(record)),
       trace: recordsStacks,
       ...(recordsStacks && { scripts: tracedScripts(program) }),
-      ...(context.watch && { inspect: true }),
+      ...(inspects && { inspect: true }),
     };
     this.#nextTickNs = context.time.nowNs() + tickNs;
     this.#busyUntilNs = this.#isOrdered && records.length > 0 ? this.#nextTickNs : 0;
     this.#guest = openGuest(program);
     this.#usage = new GuestUsage(context.usage);
-    const factor = recordsStacks || context.watch !== undefined ? reportingFactor : 1;
+    const factor = recordsStacks || inspects ? reportingFactor : 1;
     this.#backlog = new Backlog(this.#guest, (factor * tickNs) / nsPerMs);
   }
 
-  step(input: NodeInput): void {
-    try {
-      this.#step(input);
-    } catch (error) {
-      throw this.#usage.explain(error);
-    }
+  receive(input: NodeInput): void {
+    this.#host.run(() => {
+      try {
+        this.#host.wakeAt(this.#step(input));
+      } catch (error) {
+        throw this.#usage.explain(error);
+      }
+    });
   }
 
-  #step(input: NodeInput): void {
-    const [nowNs, start] = [this.#host.context.time.nowNs(), this.#start];
-    this.#start = undefined;
-    if (start !== undefined) this.#handle({ event: start });
+  /** Returns when the guest needs its next timer. */
+  #step(input: NodeInput): number {
+    const nowNs = this.#host.context.time.nowNs();
+    if (input.kind === 'start') this.#handle({ event: this.#start });
+    const isTimer = input.kind === 'start' || input.kind === 'timer';
     // To be ordered, all inputs of an instant must be queued first. A timer of the same instant comes behind them.
-    const gathers = this.#isOrdered && (input.kind !== 'timer' || nowNs >= this.#nextTickNs);
-    if (input.kind === 'timer') this.#tick();
+    const gathers = this.#isOrdered && (!isTimer || nowNs >= this.#nextTickNs);
+    if (isTimer) this.#tick();
     else if (input.kind === 'client') this.#serve(input.id, input.request);
-    else this.#receive(input);
-    this.wakeNs = gathers ? nowNs : this.#nextTickNs;
-    if (gathers) return;
+    else this.#queueMessage(input);
+    if (gathers) return nowNs;
     for (
       let next;
       this.#carryOutEffects() && nowNs >= this.#busyUntilNs && (next = this.#events.take()) !== undefined;
     )
       this.#handle(next);
+    return this.#nextTickNs;
   }
 
-  dumpStacks(): string {
-    return '';
-  }
-
-  findDeadlocks(): void {
-    // A guest has no locks.
-  }
-
-  lastLine(): SourceLine | undefined {
-    return this.#lastLine;
+  /** The error for a guest shows the line separately, so the message does not name it. */
+  locateLimit(): { readonly at: SourceLine | undefined } {
+    return { at: this.#lastLine };
   }
 
   crashed(): void {
@@ -157,14 +158,13 @@ export class GuestIncarnation implements Incarnation {
     this.#events.add({ event: { event: 'tick' } }, 'tick');
   }
 
-  #receive(input: Extract<NodeInput, { kind: 'request' | 'response' }>): void {
-    const { kind, id, line } = input;
-    if (line === undefined) return;
-    const message = JSON.parse(Buffer.from(line).toString()) as { id: PeerRequest['id']; from: string };
-    const peer = kind === 'request' ? message.from : input.peer;
+  #queueMessage(input: Extract<NodeInput, { kind: 'request' | 'response' }>): void {
+    const { kind, peer, payload } = input;
+    if (payload?.line === undefined) return;
+    let message = payload.line.fields;
     if (kind === 'request') {
-      this.#requests.set(id, { peer, id: message.id });
-      message.id = id;
+      this.#requests.set(input.id, { peer, id: message.id as PeerRequest['id'] });
+      message = { ...message, id: input.id };
     }
     this.#events.add({ event: { event: kind, message }, peer }, kind, peer);
   }
@@ -197,7 +197,7 @@ export class GuestIncarnation implements Incarnation {
     this.#observer.see(event, response);
     this.#usage.addEvent(response.effects, characters);
     const { state } = response;
-    if (state !== undefined) this.#host.context.watch?.({ kind: 'inspected', node: this.#host.id, state });
+    if (state !== undefined) this.#host.context.emit({ kind: 'inspected', node: this.#host.id, state });
     this.#effects = event.event === 'start' ? [...response.effects, 'ready'] : response.effects;
   }
 
@@ -239,7 +239,7 @@ export class GuestIncarnation implements Incarnation {
       case 'send': {
         const stack = this.#observer.stackOf(effect.stack);
         this.#lastLine = stack?.frames[0];
-        host.send(effect.to, linesOf([effect.message]), stack);
+        host.call(effect.to, linesOf([effect.message]), stack);
         break;
       }
       case 'respond': {

@@ -5,7 +5,7 @@ import type { Effect, GuestEvent, GuestResponse } from './protocol.ts';
 import { linesIn } from './stack-lines.ts';
 import type { SourceStack, NodeStep, StateChange } from '../../../formats/recording/program-run.ts';
 import { findAssignment } from './find-assignment.ts';
-import type { IncarnationHost } from '../../../sim/incarnation/incarnation.ts';
+import type { ProgramHost } from '../machine/program-machine.ts';
 import { nameOf, sourcesOf, type Sources } from '../../../explain/marks/source-lines.ts';
 
 const routineEvents = new Set(['tick', 'status', 'membership', 'timeout']);
@@ -14,7 +14,7 @@ const clientRequests = new Set(['read', 'write', 'change']);
 
 export class GuestObserver {
   readonly #program: GuestProgram;
-  readonly #host: IncarnationHost;
+  readonly #host: ProgramHost;
   readonly #values = new Map<string, string>();
   /** The event with which each client's request came. */
   readonly #asked = new Map<unknown, string>();
@@ -24,7 +24,7 @@ export class GuestObserver {
   /** Once a guest has named the statement of a write, its recording gives the line, and nothing reads the steps. */
   #hasOrderedLines = false;
 
-  constructor(program: GuestProgram, host: IncarnationHost) {
+  constructor(program: GuestProgram, host: ProgramHost) {
     this.#program = program;
     this.#host = host;
   }
@@ -36,7 +36,7 @@ export class GuestObserver {
 
   see(event: GuestEvent, { effects, trace }: GuestResponse): void {
     const { id: node, context } = this.#host;
-    if (context.recordsStacks !== true) return;
+    if (!context.recordsStacks) return;
     this.#hasOrderedLines ||= trace?.statements?.[trace.writes?.[0]?.position ?? -1] !== undefined;
     if (this.#hasOrderedLines) return;
     const asked = clientRequests.has(event.event) ? { kind: event.event, client: event.client } : undefined;

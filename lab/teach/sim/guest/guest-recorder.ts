@@ -7,7 +7,7 @@ import type {
   SourceLine,
   Value,
 } from '../../../formats/recording/recording.ts';
-import type { IncarnationRecorder } from '../../../sim/incarnation/recorder.ts';
+import type { IncarnationRecorder } from '../machine/recorder.ts';
 import type { Effect, GuestEvent, GuestResponse } from './protocol.ts';
 import { linesIn } from './stack-lines.ts';
 import type { SourceFile } from '../../../formats/source-location.ts';

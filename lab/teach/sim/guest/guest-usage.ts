@@ -1,5 +1,5 @@
 /** Charges what one incarnation of a guest does to its cluster's limits, and says what it kept doing if one is exceeded. */
-import { LimitExceeded, workOf, type Usage } from '../../../sim/incarnation/limits.ts';
+import { LimitExceeded, workOf, type Usage } from '../../../sim/cluster/limits.ts';
 import type { Effect } from './protocol.ts';
 
 /** Of an event or a response. At this rate, long messages take the lab as long per unit as many short ones. */

@@ -17,9 +17,8 @@ import { coursePlanLimits } from '../simulator/go-simulator.ts';
 import { realConditions } from '../../../sim/world/conditions.ts';
 import { loadGoProgram, type GoProgram } from '../go/go-program.ts';
 import type { SourceLine } from '../../../formats/recording/program-run.ts';
-import { simulateProgram } from './simulate-program.ts';
+import { simulateProgram, type ProgramRunOptions } from './simulate-program.ts';
 import { addPrints } from '../go/testdata/with-prints.ts';
-import type { ProgramRunOptions } from '../../../sim/incarnation/program-context.ts';
 
 /** A lost request would make a storm pause. The rate is not zero, so that no time limits are checked. */
 const conditions = { ...realConditions, network: { ...realConditions.network, lost: 1e-9 } };

@@ -7,7 +7,8 @@ import type { TestResult } from '../../../conformance/runner/test-result.ts';
 import { TestRunner } from '../../../conformance/runner/test-runner.ts';
 import { isGuest } from '../guest/guest.ts';
 import type { ExceededLimit, SourceTrace } from '../../../formats/recording/program-run.ts';
-import { programSingleNode, type ProgramCluster } from '../program/program-cluster.ts';
+import { programCluster } from '../program/program-cluster.ts';
+import { singleNodeOptions, type SimCluster } from '../../../sim/cluster/sim-cluster.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
 import { requireWithinLimitsOrRecord } from './recorded-limit.ts';
 import { runWithProfile } from '../../../sim/simulator/separate-cases.ts';
@@ -21,14 +22,14 @@ const seed = 1;
 export type Ended<Result> = { readonly result: Result } | { readonly limit: ExceededLimit };
 
 /** Resolves with undefined if it is interrupted. `traced` is as in `RunnerOptions`. */
-export type RunCase = (testCase: TestCase, traced?: ProgramCluster[]) => Promise<TestResult | undefined>;
+export type RunCase = (testCase: TestCase, traced?: SimCluster[]) => Promise<TestResult | undefined>;
 
 export interface RunnerOptions {
   readonly program: SimulatedProgram;
   readonly unfinished: UnfinishedNode | undefined;
   readonly work: SuiteWork;
   /** If the list is given, the clusters record stacks, and are added to it. */
-  readonly traced?: ProgramCluster[] | undefined;
+  readonly traced?: SimCluster[] | undefined;
 }
 
 export async function runAlone(
@@ -76,18 +77,18 @@ export async function withNewRunner<Result>(
   stoppedTest = probe,
 ): Promise<Ended<Result>> {
   const [clusters, recordsStacks] = [traced ?? [], traced !== undefined];
-  const open = programSingleNode(program, seed, { recordsStacks, budget: work.caseBudget() });
+  const node = { program, recordsStacks, budget: work.caseBudget(), stalls: 'none' } as const;
   const firstLimit = (): ExceededLimit | undefined =>
     clusters.find(({ limit }) => limit !== undefined)?.limit;
   await using runner = new TestRunner(
     {
       labSyncsWrites: !isGuest(program),
-      async open(settings) {
+      open(settings) {
         // No probe can change the result of a guest that has exceeded a limit.
         requireWithinLimits(program, firstLimit());
-        const cluster = await open(settings);
+        const cluster = programCluster({ ...singleNodeOptions(settings, seed), ...node });
         clusters.push(cluster);
-        return cluster;
+        return Promise.resolve(cluster);
       },
     },
     { isUnfinished: unfinished !== undefined },
@@ -96,7 +97,7 @@ export async function withNewRunner<Result>(
   for (const cluster of clusters) work.add(cluster);
   const limit = firstLimit();
   const replay = async (): Promise<SourceTrace['events']> => {
-    const again: ProgramCluster[] = [];
+    const again: SimCluster[] = [];
     // The tracer ends an endless loop with an exception, which `use` may pass on.
     await Promise.allSettled([withNewRunner({ program, unfinished, work, traced: again }, use)]);
     return again[clusters.findIndex((cluster) => cluster.limit !== undefined)]?.observed.events ?? [];

@@ -5,15 +5,16 @@ import { examinedCluster } from '../../../stages/testbed/examined-cluster.ts';
 import { courseworkLeaderMs } from '../../../conformance/api/limits.ts';
 import type { GuestProgram } from '../guest/guest.ts';
 import { realConditions } from '../../../sim/world/conditions.ts';
-import { ProgramCluster } from '../program/program-cluster.ts';
+import { programCluster } from '../program/program-cluster.ts';
+import type { SimCluster } from '../../../sim/cluster/sim-cluster.ts';
 import type { SourceTrace } from '../../../formats/recording/program-run.ts';
 import { nondeterminism, requireNoForbiddenCall } from '../program/guest-errors.ts';
 import { requireWithinLimitsOrRecord } from './recorded-limit.ts';
 import type { SimulatedExamination } from '../../../conformance/api/examination.ts';
 
-function openCluster(program: GuestProgram, recordsStacks = false): ProgramCluster {
+function openCluster(program: GuestProgram, recordsStacks = false): SimCluster {
   const options = { program, recordsStacks, seed: 1, conditions: realConditions, stalls: 'none' } as const;
-  return new ProgramCluster({ ...examinedCluster, ...options });
+  return programCluster({ ...examinedCluster, ...options });
 }
 
 /** Tracing is slow, and only repeats a known failure, so it does not wait long for a response. */
@@ -52,7 +53,7 @@ export async function examineGuest(
     findings,
     features,
     trace: cluster.observed,
-    logs: new Map(cluster.nodes.map((node) => [node, cluster.outputOf(node).log])),
+    logs: new Map(cluster.nodes.map((node) => [node, cluster.node(node).machine.output.log])),
   };
 }
 
@@ -64,7 +65,7 @@ async function shortRun(
   program: GuestProgram,
   recordsStacks: boolean,
   onExit = (): void => undefined,
-): Promise<ProgramCluster['observed']> {
+): Promise<SimCluster['observed']> {
   await using cluster = openCluster(program, recordsStacks);
   cluster.onExit(onExit);
   await Promise.all(cluster.nodes.map((node) => cluster.start(node).catch(onExit)));

@@ -4,7 +4,7 @@ import { quotedLine } from '../../../formats/history/free-form-lines.ts';
 import type { SourceStep, SourceStory } from '../../../explain/story/source-story.ts';
 import { hasOrderedLines } from '../../../explain/marks/build-recording.ts';
 import type { SourceStack, Print, Stall } from '../../../formats/recording/program-run.ts';
-import { simulateProgram } from '../program/simulate-program.ts';
+import { simulateProgram, type ProgramRunOptions } from '../program/simulate-program.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
 import { excerptOf, nameOf, sourcesOf, type Sources } from '../../../explain/marks/source-lines.ts';
 import { withLeads } from '../../../explain/marks/stack-leads.ts';
@@ -17,7 +17,6 @@ import {
 import { locateFailure } from '../../../explain/marks/locate-failure.ts';
 import { locate, type Located } from '../../../explain/marks/locate.ts';
 import { shrinkStalls, type ShrunkStalls } from './shrink-stalls.ts';
-import type { ProgramRunOptions } from '../../../sim/incarnation/program-context.ts';
 
 export interface ExplainOptions extends Pick<ProgramRunOptions, 'signal' | 'ignoredRules'> {
   readonly shrinks: boolean;

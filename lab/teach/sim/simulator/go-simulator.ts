@@ -9,7 +9,7 @@ import type { FieldMap } from '../../raftgo/overlay.ts';
 import { runClocked } from '../../../sim/clocked/run-clocked.ts';
 import type { JudgedProgramRun } from '../../../explain/marks/identify-failure.ts';
 import { locateCaseFailure } from './locate-case.ts';
-import { ProgramNode } from '../program/program-node.ts';
+import { goNodes } from '../program/program-cluster.ts';
 import { programCases } from './program-cases.ts';
 import type { GoProgram } from '../go/go-program.ts';
 import type { Simulator } from '../../../sim/simulator/simulator.ts';
@@ -56,15 +56,7 @@ export function goSimulator(program: GoProgram, origin?: Origin): Simulator {
     shrinkWorkMax: 1e10,
     planLimits: () => coursePlanLimits,
     run: (request) => traceableRun(program, request, notesOn),
-    runClocked: (...run) =>
-      runClocked(
-        {
-          createProcess: (id, ...rest) => new ProgramNode(id, program, ...rest),
-          reportsCommands: true,
-          hasGoroutines: true,
-        },
-        ...run,
-      ),
+    runClocked: (...run) => runClocked(goNodes(program, 'none'), ...run),
     openCases: ({ signal }) => programCases(program, signal, locateCaseFailure),
   };
 }

@@ -5,7 +5,7 @@ import { runClocked } from '../../../sim/clocked/run-clocked.ts';
 import { findForbiddenCall } from '../guest/forbidden-calls.ts';
 import type { GuestProgram } from '../guest/guest.ts';
 import { describeUnboundCallback, describeUnreadField } from '../guest/source-hints.ts';
-import { ProgramNode } from '../program/program-node.ts';
+import { guestNodes } from '../program/program-cluster.ts';
 import { examineAndLocate } from './locate-api.ts';
 import { locateCaseFailure } from './locate-case.ts';
 import { programCases } from './program-cases.ts';
@@ -39,8 +39,7 @@ export function guestSimulator(
     shrinkWorkMax: 8e7,
     planLimits: () => guestPlanLimits,
     run: (request) => traceableRun(program, request),
-    runClocked: (...run) =>
-      runClocked({ createProcess: (id, ...rest) => new ProgramNode(id, program, ...rest) }, ...run),
+    runClocked: (...run) => runClocked(guestNodes(program), ...run),
     openCases: ({ signal, unfinished }) =>
       programCases(program, signal, findsLines ? locateCaseFailure : undefined, unfinished),
     examine: (checks, signal) => examineAndLocate(program, checks, signal),

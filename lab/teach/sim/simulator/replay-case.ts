@@ -10,7 +10,7 @@ import { isGuest } from '../guest/guest.ts';
 import type { SourceTrace } from '../../../formats/recording/program-run.ts';
 import { locate, type Located } from '../../../explain/marks/locate.ts';
 import { nondeterminism } from '../program/guest-errors.ts';
-import { ProgramCluster } from '../program/program-cluster.ts';
+import { SimCluster } from '../../../sim/cluster/sim-cluster.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
 import { nsPerMs } from '../../../sim/world/virtual-time.ts';
 import { withNewRunner, type RunCase, type RunnerOptions } from './case-runner.ts';
@@ -24,7 +24,7 @@ export type Locate = (
 ) => UnmetResult['location'];
 
 export async function traceOfProbe(options: RunnerOptions, withSnapshot: boolean): Promise<SourceTrace> {
-  const traced: ProgramCluster[] = [];
+  const traced: SimCluster[] = [];
   const end = await withNewRunner({ ...options, traced }, (runner) =>
     runner.profiles.standard(withSnapshot).catch((error: unknown) => {
       if (!(error instanceof NodeNotTestable)) throw error;
@@ -93,12 +93,12 @@ export async function traceOf(
     attempts.push({ cluster, startNs: cluster.clock.nowNs() - time.nowNs });
     return testCase.run(harness);
   };
-  const traced: ProgramCluster[] = [];
+  const traced: SimCluster[] = [];
   const result = await run({ ...testCase, run: noting }, traced);
   const { cluster, startNs = 0 } = attempts.at(-1) ?? {};
   if (result === undefined) return { result };
   // A node that does not start makes no attempt.
-  if (!(cluster instanceof ProgramCluster))
+  if (!(cluster instanceof SimCluster))
     return { result, trace: { ...emptyTrace, events: traced.at(-1)?.observed.events ?? [] } };
   const { ms, transcript } = result;
   const until =

@@ -1,12 +1,11 @@
 /** A student's key-value service in virtual time, as WebAssembly. */
-import type { ClockedProgram } from '../../../sim/clocked/clocked-process.ts';
 import type { ClockedSimulator, NoControl } from '../../../sim/simulator/simulator.ts';
 import type { GoProgram } from '../go/go-program.ts';
-import { ProgramNode } from '../program/program-node.ts';
+import { goNodes } from '../program/program-cluster.ts';
 import { raftStateBytesMax } from '../../../sim/clocked/clerks/clerks.ts';
 import { runClocked } from '../../../sim/clocked/run-clocked.ts';
 import { toolchainOf } from './go-simulator.ts';
-import type { Place } from '../../../sim/incarnation/program-context.ts';
+import type { Place } from '../../../sim/cluster/observations.ts';
 import type { SourceLine } from '../../../formats/recording/recording.ts';
 import type { Topic } from '../../../scenario/topics.ts';
 import { deliversAtStart } from '../../raftgo/lab-raft.ts';
@@ -46,18 +45,8 @@ export function serviceSimulator(
         ...program.env,
         RAFT_LAB_STATE_BYTES: String(scenario.compactEvery === undefined ? -1 : raftStateBytesMax),
       };
-      const createProcess: ClockedProgram['createProcess'] = (id, context, events) => {
-        const holds = (site: Place): boolean => {
-          const place = places.get(site);
-          return place !== undefined && context.holds?.(place) === true;
-        };
-        return new ProgramNode(id, { ...program, env }, { ...context, holds }, events);
-      };
-      const run = await runClocked(
-        { createProcess, api: service.api, hasGoroutines: true },
-        scenario,
-        options,
-      );
+      const nodes = goNodes({ ...program, env }, 'none', (site) => places.get(site));
+      const run = await runClocked(nodes, scenario, options);
       const { harm, trace } = run;
       const frames = harm?.kind === 'crash' ? (trace.crashes[0]?.stack?.frames ?? []) : [];
       const isInRaft = harm?.kind === 'two-leaders' || (frames.length > 0 && frames.every(isRaftCode));

@@ -13,7 +13,7 @@ import { nameOf, sourcesOf } from '../../../explain/marks/source-lines.ts';
 import { locationOf, type SourceAction } from '../../../explain/marks/action.ts';
 import { crashActions, deadlockActions } from '../../../explain/marks/locate-failure.ts';
 import { locate } from '../../../explain/marks/locate.ts';
-import { deadlockNs } from '../program/program-cluster.ts';
+import { deadlockNs } from '../../../sim/cluster/limits.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
 import { nsPerMs } from '../../../sim/world/virtual-time.ts';
 

@@ -1,9 +1,9 @@
 /** Limits the work of a node in each test case, and in all test cases together. */
 import { isGuest } from '../guest/guest.ts';
-import { describeWork, type WorkBudget } from '../../../sim/incarnation/limits.ts';
+import { describeWork, type WorkBudget } from '../../../sim/cluster/limits.ts';
 import type { ExceededLimit, SourceLine } from '../../../formats/recording/program-run.ts';
 import { busiestBlock, nameOf } from '../../../explain/marks/source-lines.ts';
-import type { ProgramCluster } from '../program/program-cluster.ts';
+import type { SimCluster } from '../../../sim/cluster/sim-cluster.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
 
 /** A test case has room for the two attempts that confirm an endless loop. The sample needs a quarter of the suite's. */
@@ -42,7 +42,7 @@ export class SuiteWork {
     return { max: this.#max.testCase, spent: 0 };
   }
 
-  add({ work, observed }: ProgramCluster): void {
+  add({ work, observed }: SimCluster): void {
     this.#spent += work;
     this.#blockCounts = Array.from(observed.blockCounts, (count, at) => count + (this.#blockCounts[at] ?? 0));
   }

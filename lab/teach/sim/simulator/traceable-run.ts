@@ -6,10 +6,9 @@ import { explainFailure } from './explain-failure.ts';
 import { identifyFailure, type JudgedProgramRun } from '../../../explain/marks/identify-failure.ts';
 import { generateConditions } from '../../../sim/world/conditions.ts';
 import { reliableConditions } from '../../../sim/world/reliable-conditions.ts';
-import { simulateProgram } from '../program/simulate-program.ts';
+import { simulateProgram, type ProgramRunOptions } from '../program/simulate-program.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
 import type { SimulationRequest, SourceOptions, TraceableRun } from '../../../sim/simulator/simulator.ts';
-import type { ProgramRunOptions } from '../../../sim/incarnation/program-context.ts';
 
 /** A run with more work takes too long to repeat with each choice of stalls. */
 const shrunkWorkMax = 2e8;

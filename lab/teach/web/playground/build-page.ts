@@ -7,7 +7,7 @@ import { styleSheets } from '../../../results/report/page-script.ts';
 import { markup, type Markup } from '../../../support/escape.ts';
 import { LabError, messageOf } from '../../../support/lab-error.ts';
 import { labRoot } from '../../../support/lab-root.ts';
-import { plainBuild } from '../runtime/bundle.ts';
+import { browserBuild } from '../runtime/bundle.ts';
 
 const sources = join(labRoot, 'lab/teach/web/playground/page');
 /** Written by `tools/build.mjs`. The package has neither the page's sources nor a bundler. */
@@ -47,9 +47,8 @@ export async function demoPage(): Promise<string> {
 async function bundle(entry: string, define: Record<string, string> = {}): Promise<Markup> {
   const { build } = await import('esbuild');
   const { outputFiles } = await build({
-    ...plainBuild,
+    ...browserBuild,
     entryPoints: [join(sources, entry)],
-    alias: { 'node:events': join(sources, 'node-events.ts') },
     define,
   });
   // Escape `</script`, which would close the script element even inside a string.

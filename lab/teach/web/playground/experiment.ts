@@ -4,7 +4,7 @@ import type { DiagramMark } from '../../../explain/diagram/moment.ts';
 import { mutantNamed } from '../../../support/mutants.ts';
 import { Moments } from '../../../sim/moments.ts';
 import { mutantImplementations } from '../../../sim/reference/mutant-implementations.ts';
-import { ReferenceCluster } from '../../../sim/reference/reference-cluster.ts';
+import { referenceCluster, type ReferenceProgram } from '../../../sim/reference/reference-program.ts';
 import type { ChangedNode } from '../../../sim/reference/world.ts';
 import type { Setup, TimedAction } from './actions.ts';
 import { conditions, ManualRun, planOf } from './manual-run.ts';
@@ -17,14 +17,14 @@ export class Experiment extends ManualRun {
    * that breaks this rule.
    */
   readonly disabledRules = new Set<string>();
-  readonly #cluster: ReferenceCluster;
-  readonly #rules: ReferenceCluster['rules'];
+  readonly #program: ReferenceProgram;
+  readonly #rules: ReferenceProgram['rules'];
 
   /** @param changed what the nodes run if the setup names no mutant; by default, the reference node */
   constructor(setup: Setup, acts: readonly TimedAction[] = [], changed?: ChangedNode) {
     const { mutant, entriesMax = Infinity, flushMs = 2 } = setup;
     const { network, disk } = conditions;
-    const cluster = new ReferenceCluster({
+    const cluster = referenceCluster({
       ...planOf(setup),
       conditions: {
         ...conditions,
@@ -35,9 +35,9 @@ export class Experiment extends ManualRun {
       mutant: mutant === undefined ? changed : mutantNamed(mutant),
     });
     super(setup, acts, cluster);
-    this.#cluster = cluster;
-    this.#rules = { ...this.#cluster.rules };
-    this.#cluster.onEvent((event, atNs) => {
+    this.#program = cluster.program;
+    this.#rules = { ...this.#program.rules };
+    cluster.onEvent((event, atNs) => {
       this.moments.take(event, atNs);
       this.runDigest.event(event, atNs);
       if (event.kind !== 'violation' || event.rule === 'core') return;
@@ -66,6 +66,6 @@ export class Experiment extends ManualRun {
     const disabledRules = [...this.disabledRules].map(
       (name) => mutantImplementations.get(mutantNamed(name).name)?.rules,
     );
-    Object.assign(this.#cluster.rules, this.#rules, ...disabledRules);
+    Object.assign(this.#program.rules, this.#rules, ...disabledRules);
   }
 }

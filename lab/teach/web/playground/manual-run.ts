@@ -4,7 +4,6 @@
  */
 import { registersMonitor } from '@raft-lab/workloads';
 import { LabError, messageOf } from '../../../support/lab-error.ts';
-import type { Cluster } from '../../../cluster/cluster.ts';
 import type { LinkRule } from '../../../network/links.ts';
 import { isClientEvent } from '../../../formats/history/operations.ts';
 import type { HistoryEvent, NodeId } from '../../../formats/history/history.ts';
@@ -15,9 +14,10 @@ import { Operator } from '../../../run/operator.ts';
 import { Recorder } from '../../../run/recorder.ts';
 import { RunContext } from '../../../run/run-context.ts';
 import type { DiagramMark } from '../../../explain/diagram/moment.ts';
+import type { SimCluster } from '../../../sim/cluster/sim-cluster.ts';
 import { RunDigest } from '../../../sim/world/run-digest.ts';
 import { realConditions, type SimulatedConditions } from '../../../sim/world/conditions.ts';
-import { nsPerMs, type VirtualTime } from '../../../sim/world/virtual-time.ts';
+import { nsPerMs } from '../../../sim/world/virtual-time.ts';
 import { factsOf } from '../../../check/facts/facts.ts';
 import { linearizable } from '../../../check/properties/linearizable.ts';
 import type { PlaygroundAction, Setup, TimedAction } from './actions.ts';
@@ -50,8 +50,6 @@ export const conditions: SimulatedConditions = {
 const blackHole = { kind: 'black-hole' } as const;
 const slowed = { kind: 'latency', latencyMs: 150, jitterMs: 0 } as const;
 
-type SimulatedCluster = Cluster & { readonly clock: VirtualTime };
-
 export abstract class ManualRun {
   readonly setup: Setup;
   readonly acts: TimedAction[] = [];
@@ -63,13 +61,13 @@ export abstract class ManualRun {
   readonly #scheduled: TimedAction[];
   /** The error of a failed action. The next call to `runTo` throws it. */
   #failure: Error | undefined;
-  readonly #cluster: SimulatedCluster;
+  readonly #cluster: SimCluster;
   readonly #clients: Clients;
   readonly #operator: Operator;
   readonly #ended = new AbortController();
 
   /** Call `runTo` at once, because the clock runs freely until then. */
-  constructor(setup: Setup, acts: readonly TimedAction[], cluster: SimulatedCluster) {
+  constructor(setup: Setup, acts: readonly TimedAction[], cluster: SimCluster) {
     this.setup = setup;
     this.#scheduled = [...acts];
     this.#cluster = cluster;

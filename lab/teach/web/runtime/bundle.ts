@@ -66,8 +66,7 @@ const withoutRealNodes: Plugin = {
   },
 };
 
-/** For code that needs no replacements for Node's functions. */
-export const plainBuild = {
+export const browserBuild = {
   bundle: true,
   write: false,
   minify: true,
@@ -78,11 +77,6 @@ export const plainBuild = {
   format: 'esm',
   target: 'es2022',
   logLevel: 'silent',
-  plugins: [assets],
-} satisfies BuildOptions;
-
-export const browserBuild = {
-  ...plainBuild,
   absWorkingDir: labRoot,
   inject: [join(lab, 'teach/web/runtime/worker/polyfills.ts')],
   plugins: [nodeBuiltIns, withoutRealNodes, assets],

@@ -6,7 +6,7 @@ import { afterAll, expect, test } from '@jest/globals';
 import { manifestSchema } from '../../../../formats/manifest.ts';
 import { startersFolder } from '../../../sources/starters.ts';
 import { buildGuest, writeSolution } from '../../../tutorial/testing/solution.ts';
-import { ProgramCluster } from '../../program/program-cluster.ts';
+import { programCluster } from '../../program/program-cluster.ts';
 import { realConditions } from '../../../../sim/world/conditions.ts';
 import { openGuestProcess } from '../guest-process.ts';
 import { GuestEnded, type Guest, type GuestCommand } from '../guest.ts';
@@ -66,7 +66,7 @@ test('the solution has the same digest and source lines', async () => {
   const command = await commandOf(folder);
   const nodes = ['n1', 'n2', 'n3'];
   const observe = async (launch: GuestCommand | (() => Guest)) => {
-    await using cluster = new ProgramCluster({
+    await using cluster = programCluster({
       ...{ nodes, voters: nodes, heartbeatMs: 50, electionMs: [150, 300] as const, snapshotEntries: 100 },
       ...{ seed: 1, conditions: realConditions, recordsStacks: true },
       program: { launch, sources: [{ path: 'raft.ts', text }] },

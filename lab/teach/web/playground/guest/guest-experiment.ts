@@ -6,8 +6,9 @@ import { detailsOf } from '../../../../check/violation-formats.ts';
 import { isClientEvent } from '../../../../formats/history/operations.ts';
 import type { DiagramMark } from '../../../../explain/diagram/moment.ts';
 import type { GuestProgram } from '../../../sim/guest/guest.ts';
-import { ProgramCluster } from '../../../sim/program/program-cluster.ts';
-import type { ProgramEvent } from '../../../../sim/incarnation/program-context.ts';
+import { programCluster } from '../../../sim/program/program-cluster.ts';
+import type { SimCluster } from '../../../../sim/cluster/sim-cluster.ts';
+import type { WorldEvent } from '../../../../sim/world/world-event.ts';
 import { requireNoForbiddenCall, requireWithinLimits } from '../../../sim/program/guest-errors.ts';
 import { excerptOf, sourcesOf } from '../../../../explain/marks/source-lines.ts';
 import type { Setup, TimedAction } from '../actions.ts';
@@ -22,7 +23,7 @@ const quietCheckNs = 500e6;
 export class GuestExperiment extends ManualRun {
   readonly #program: GuestProgram;
   readonly #passedStep: string | undefined;
-  readonly #cluster: ProgramCluster;
+  readonly #cluster: SimCluster;
   readonly #watcher: GuestWatcher;
   readonly #marks: DiagramMark[] = [];
   #takenHistory = 0;
@@ -41,19 +42,13 @@ export class GuestExperiment extends ManualRun {
   ) {
     requireNoForbiddenCall(program);
     const plan = planOf(setup);
-    const watch = (event: ProgramEvent): void => this.#see(event);
-    const cluster: ProgramCluster = new ProgramCluster({
-      ...plan,
-      program,
-      conditions,
-      stalls: 'none',
-      watch,
-    });
+    const cluster = programCluster({ ...plan, program, conditions, stalls: 'none', inspects: true });
     super(setup, acts, cluster);
     this.#program = program;
     this.#passedStep = passedStep;
     this.#cluster = cluster;
     this.#watcher = new GuestWatcher(plan);
+    cluster.onEvent((event, atNs) => this.#see(event, atNs));
   }
 
   /** Stops exactly at the next message, so that an action at that time needs no replay. */
@@ -99,10 +94,10 @@ export class GuestExperiment extends ManualRun {
     throw new Error('only the reference node has rules that can be disabled');
   }
 
-  #see(event: ProgramEvent): void {
-    const { clock } = this.#cluster;
-    this.#watcher.see(event, clock.nowNs());
-    if (this.#isStepping && ['sent', 'delivered', 'lost'].includes(event.kind)) clock.interrupt();
+  #see(event: WorldEvent, atNs: number): void {
+    this.#watcher.see(event, atNs);
+    if (this.#isStepping && ['sent-line', 'delivered', 'lost'].includes(event.kind))
+      this.#cluster.clock.interrupt();
   }
 
   /**

@@ -11,7 +11,7 @@ import { unknownTerm, type NodeMoment } from '../../../../explain/diagram/moment
 import { formatValue, isList } from '../../../../formats/recording/values.ts';
 import { parseJson } from '../../../../support/parse-json.ts';
 import type { MomentEvent } from '../../../../sim/moments.ts';
-import type { ProgramEvent } from '../../../../sim/incarnation/program-context.ts';
+import type { WorldEvent } from '../../../../sim/world/world-event.ts';
 import type { Print } from '../../../../formats/recording/program-run.ts';
 import { inNs } from '../setup.ts';
 import { DeadlineFinder, logIn, registersIn } from './read-fields.ts';
@@ -60,10 +60,10 @@ export class GuestWatcher {
     this.#plan = plan;
   }
 
-  see(event: ProgramEvent, atNs: number): void {
+  see(event: WorldEvent, atNs: number): void {
     if (event.kind === 'printed') this.prints.push({ node: event.node, atNs, text: event.text });
     else if (event.kind === 'inspected') this.#seeState(event.node, event.state, atNs);
-    else if (event.kind === 'sent') this.#seeMessage(event, atNs);
+    else if (event.kind === 'sent-line') this.#seeMessage(event, atNs);
     else this.events.push({ event, atNs });
     if (event.kind === 'delivered') this.#countVote(event.id, atNs);
     if (event.kind === 'state' && event.state === 'down') this.#forget(event.node, atNs);
@@ -83,7 +83,11 @@ export class GuestWatcher {
     return endMs === undefined ? undefined : { endNs: inNs(endMs), longestNs: inNs(electionMs[1]) };
   }
 
-  #seeMessage({ id, from, to, line, rpc }: Extract<ProgramEvent, { kind: 'sent' }>, atNs: number): void {
+  #seeMessage(
+    { id, from, to, line: bytes, rpc }: Extract<WorldEvent, { kind: 'sent-line' }>,
+    atNs: number,
+  ): void {
+    const line = bytes.toString();
     const response = rpc?.isResponse === true ? rpcResponseSchema.safeParse(parseJson(line)) : undefined;
     if (rpc === undefined || response?.success === false) {
       const says = line.trim().slice(0, quotedMax);

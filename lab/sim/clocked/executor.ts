@@ -1,17 +1,21 @@
-/** The nodes of one program, each with its own clock. It watches their public interface, and ends at the first harm. */
+/**
+ * Advances a simulated cluster in which each node has its own clock, and decides the delivery of its messages. It watches
+ * the nodes' public interface, and ends at the first harm.
+ */
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import { unsupportedDesignIn } from '../../cluster/unsupported-design.ts';
 import type { NodeId, Status } from '../../formats/history/history.ts';
 import { neverCompacts } from '../../formats/plan/generate/plan-shape.ts';
 import { numberedNodes } from '../../formats/plan/plan.ts';
 import { clockedTimes, type Scenario } from '../../scenario/scenario.ts';
-import { Usage } from '../incarnation/limits.ts';
-import { noObservations } from '../incarnation/program-context.ts';
+import { startMsMax } from '../cluster/limits.ts';
+import type { PeerMessage } from '../cluster/peer-message.ts';
+import { SimCluster } from '../cluster/sim-cluster.ts';
+import type { CreateProgram } from '../cluster/sim-program.ts';
 import { nameOf } from '../../explain/marks/source-lines.ts';
 import { reliableConditions } from '../world/reliable-conditions.ts';
-import { ClockedNetwork } from './clocked-network.ts';
+import { PendingMessages } from './pending-messages.ts';
 import { ClockedNode, type ClockedWrite } from './clocked-node.ts';
-import type { ClockedProgram, ProcessEvents } from './clocked-process.ts';
 import { crashHarm, SafetyMonitor, type EarlyEnd } from './harm.ts';
 import { NodeClock } from './node-clock.ts';
 import { Clerks } from './clerks/clerks.ts';
@@ -22,8 +26,6 @@ import { clerksId } from './clerks/clerk-call.ts';
  * heartbeats.
  */
 export const tickMs = 10;
-/** The node contract gives a node this long to start. */
-const startMsMax = 10_000;
 /** The clocks start up to this far apart, because many solutions seed their random numbers with the time. */
 const offsetNsMax = 5e6;
 
@@ -35,23 +37,19 @@ export interface ClockedOptions {
   readonly signal?: AbortSignal;
 }
 
-export class ClockedCluster {
+export class ClockedExecutor {
   readonly seed: number;
   readonly timeoutFactor: number;
-  /** See `ClockedProgram.reportsCommands`. */
-  readonly seesCommands: boolean;
-  readonly canStall: boolean;
+  readonly cluster: SimCluster;
   readonly nodes: readonly ClockedNode[];
   /** Set if the nodes are a key-value service. */
   readonly clerks: Clerks | undefined;
   /** The nodes that reach no other node. Clerks still reach them. */
   readonly isolated = new Set<ClockedNode>();
-  readonly network = new ClockedNetwork({
+  readonly messages = new PendingMessages({
     isCut: ({ caller, callee }) => this.isolated.has(caller) || this.isolated.has(callee),
     timesOut: () => true,
   });
-  readonly observed = noObservations(0);
-  readonly usage = new Usage(() => Math.max(...this.nodes.map(({ clock }) => clock.nowNs())));
   readonly writes: ClockedWrite[] = [];
   /** Whether any node has reported a snapshot. */
   hasCompacted = false;
@@ -62,18 +60,22 @@ export class ClockedCluster {
   #ending: EarlyEnd | undefined;
 
   constructor(
-    program: ClockedProgram,
+    createProgram: CreateProgram,
     scenario: Scenario,
-    { recordsStacks = false, timeoutFactor = 1 }: ClockedOptions,
+    { recordsStacks, timeoutFactor = 1 }: ClockedOptions,
   ) {
     const { nodes, seed = 1, compactEvery } = scenario;
     this.seed = seed;
-    this.seesCommands = program.reportsCommands === true;
-    this.canStall = program.hasGoroutines === true;
     this.timeoutFactor = timeoutFactor;
     const ids = numberedNodes(nodes);
     const random = seededRandom(forkSeed(seed, 'clocks'));
-    const shared = {
+    const clocks = new Map<NodeId, NodeClock>();
+    const clockOf = (id: NodeId): NodeClock => {
+      const clock = clocks.get(id) ?? new NodeClock(random.int(0, offsetNsMax));
+      clocks.set(id, clock);
+      return clock;
+    };
+    this.cluster = new SimCluster(createProgram, {
       ...clockedTimes,
       seed,
       recordsStacks,
@@ -81,34 +83,17 @@ export class ClockedCluster {
       voters: ids,
       snapshotEntries: compactEvery ?? neverCompacts,
       conditions: reliableConditions,
-      usage: this.usage,
-      observed: this.observed,
-      isFaulty: false,
-      allowsStall: () => false,
+      clocks: { clockOf, nowNs: () => Math.max(...this.nodes.map(({ clock }) => clock.nowNs())) },
+    });
+    const clocked = (id: NodeId): ClockedNode =>
+      new ClockedNode(this.cluster.node(id), clockOf(id), (status) => this.#seeStatus(id, status));
+    const { api } = this.cluster.program;
+    this.nodes = ids.map(clocked);
+    this.clerks = api && new Clerks(clocked(clerksId), api, scenario, this.isolated);
+    this.cluster.network.interceptor = {
+      take: (message) => this.#take(message),
+      abandon: ({ from, call }) => call && this.#messagesOf(from).endHandler(call),
     };
-    const events: ProcessEvents = {
-      send: (from, peer, line) => {
-        const to = this.nodes.find(({ id }) => id === peer && id !== from.id);
-        const { network } = (from.id === clerksId ? this.clerks : undefined) ?? this;
-        if (to !== undefined) network.call(this.node(from.id), to, line);
-      },
-      exceeded: (limit) => {
-        this.end({ limit });
-        this[Symbol.dispose]();
-      },
-    };
-    const create = (id: NodeId): ClockedNode => {
-      const time = new NodeClock(random.int(0, offsetNsMax));
-      const process = program.createProcess(
-        id,
-        { ...shared, time, holds: (place) => node.stalls.holds(place) },
-        events,
-      );
-      const node: ClockedNode = new ClockedNode(process, time, (status) => this.#seeStatus(id, status));
-      return node;
-    };
-    this.nodes = ids.map(create);
-    this.clerks = program.api && new Clerks(create(clerksId), program.api, scenario, this.isolated);
   }
 
   /** The nodes, and the process of the clerks. */
@@ -117,7 +102,7 @@ export class ClockedCluster {
   }
 
   get running(): ClockedNode[] {
-    return this.nodes.filter(({ process }) => process.isUp);
+    return this.nodes.filter(({ isUp }) => isUp);
   }
 
   get connected(): ClockedNode[] {
@@ -135,7 +120,8 @@ export class ClockedCluster {
 
   /** Returns why the run must end, after all that the nodes have done so far. */
   ending(): EarlyEnd | undefined {
-    const { states, crashes } = this.observed;
+    const { observed, limit } = this.cluster;
+    const { states, crashes } = observed;
     for (const state of states.splice(0)) {
       const harm = this.#monitor.seeState(state);
       this.#ending ??= harm && { harm };
@@ -143,11 +129,12 @@ export class ClockedCluster {
     this.#ending ??= this.clerks?.history.judge();
     const [crash] = crashes;
     if (crash !== undefined && this.#ending === undefined) {
-      const design = unsupportedDesignIn(this.node(crash.node).process.output.tail);
+      const design = unsupportedDesignIn(this.node(crash.node).simulated.machine.output.tail);
       this.#ending = design
         ? { unsupported: { reason: design.message, remedy: design.remedy } }
         : { harm: crashHarm(crash) };
     }
+    this.#ending ??= limit && { limit };
     return this.#ending;
   }
 
@@ -167,23 +154,23 @@ export class ClockedCluster {
   }
 
   async start(node: ClockedNode): Promise<void> {
-    const { id, process, clock } = node;
+    const { id, simulated, clock } = node;
     if (this.ending() !== undefined) return;
-    process.start(() => undefined);
+    simulated.start();
     for (const _ of this.ticks(startMsMax)) {
-      if (process.state !== 'starting') return;
+      if (simulated.state !== 'starting') return;
       // The start may be waiting for a goroutine that is held.
       if (node.resume()) node.stalls.disarm();
       await clock.advance(tickMs);
     }
-    const at = process.waitingLine?.();
+    const at = simulated.waitingLine();
     const seen = `${id} is still starting after ${startMsMax / 1_000} s${at === undefined ? '' : `, at ${nameOf(at)}`}.`;
     this.end({ harm: { kind: 'no-progress', seen, witness: { node: id } } });
   }
 
   kill(node: ClockedNode): void {
     node.kill();
-    this.network.drop(({ caller }) => caller === node);
+    this.messages.drop(({ caller }) => caller === node);
   }
 
   writesOf(key: string): ClockedWrite[] {
@@ -204,7 +191,22 @@ export class ClockedCluster {
   }
 
   [Symbol.dispose](): void {
-    for (const { process } of this.processes) process.end();
+    for (const { simulated } of this.processes) simulated.end();
+  }
+
+  #take(message: PeerMessage): void {
+    const { from, to, call, payload, isResponse } = message;
+    if (isResponse && call !== undefined) {
+      this.#messagesOf(to).endHandler(call, message);
+      return;
+    }
+    const clerk = from === clerksId ? Number(payload.line?.fields.clerk ?? 0) : 0;
+    this.#messagesOf(from).addRequest({ caller: this.node(from), callee: this.node(to), clerk, message });
+  }
+
+  /** Returns where the messages of a caller's calls wait. */
+  #messagesOf(caller: NodeId): PendingMessages {
+    return ((caller === clerksId ? this.clerks : undefined) ?? this).messages;
   }
 
   #seeStatus(node: NodeId, status: Status): void {
@@ -213,7 +215,7 @@ export class ClockedCluster {
     this.hasCompacted ||=
       this.clerks === undefined ? snapshotIndex > 0 : status.features.includes('snapshot');
     if (index > 0 && hash !== undefined)
-      this.observed.states.push({ node, atNs: this.node(node).clock.nowNs(), index, hash, key: '' });
+      this.cluster.observed.states.push({ node, atNs: this.node(node).clock.nowNs(), index, hash, key: '' });
     if (role === 'leader') this.ledTerm = Math.max(this.ledTerm, term);
     const harm = role === 'leader' ? this.#monitor.seeLeader(node, term) : undefined;
     if (harm !== undefined) this.end({ harm });

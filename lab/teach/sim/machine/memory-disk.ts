@@ -1,6 +1,7 @@
 /** The data folder of a node, in memory. Creating, renaming and removing a file are durable at once. */
-import { stallMsMax, type DiskFailure } from '../../formats/plan/plan.ts';
-import { nsPerMs } from '../world/virtual-time.ts';
+import { stallMsMax, type DiskFailure } from '../../../formats/plan/plan.ts';
+import type { MachineDisk } from '../../../sim/cluster/sim-program.ts';
+import { nsPerMs } from '../../../sim/world/virtual-time.ts';
 
 /** The arrays are never changed, so that both fields can share one. */
 export interface DiskFile {
@@ -15,7 +16,7 @@ const bytesMax = 64 * 2 ** 20;
 const filesMax = 100;
 const empty = new Uint8Array();
 
-export class MemoryDisk {
+export class MemoryDisk implements MachineDisk {
   /** By path, without a leading slash. */
   readonly files = new Map<string, DiskFile>();
   stalledUntilNs = 0;
@@ -25,6 +26,10 @@ export class MemoryDisk {
     let bytes = 0;
     for (const { data } of this.files.values()) bytes += data.length;
     return bytes;
+  }
+
+  get isFailing(): boolean {
+    return this.failure !== undefined;
   }
 
   /** Returns undefined if there is no room for another file. */
@@ -68,11 +73,15 @@ export class MemoryDisk {
     this.failure = how;
   }
 
+  repair(): void {
+    [this.stalledUntilNs, this.failure] = [0, undefined];
+  }
+
   wipe(): void {
     this.files.clear();
   }
 
-  cutPower(): void {
-    for (const file of this.files.values()) file.data = file.flushed;
+  crash(isPowerCut: boolean): void {
+    if (isPowerCut) for (const file of this.files.values()) file.data = file.flushed;
   }
 }

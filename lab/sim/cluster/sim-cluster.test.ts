@@ -9,7 +9,8 @@ import type { NodeExit } from '../../cluster/cluster.ts';
 import type { EndpointResponse, EndpointRequest } from '../../adapters/endpoint.ts';
 import type { CutKind, Flow, LinkRule } from '../../network/links.ts';
 import { generateConditions, type SimulatedConditions } from '../world/conditions.ts';
-import { ReferenceCluster } from './reference-cluster.ts';
+import type { SimCluster } from './sim-cluster.ts';
+import { referenceCluster } from '../reference/reference-program.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 
 const cutKinds: readonly CutKind[] = ['close', 'black-hole', 'hold'];
@@ -59,12 +60,12 @@ interface Status {
 }
 
 describe('sim cluster', () => {
-  let cluster: ReferenceCluster;
+  let cluster: SimCluster;
   let exits: NodeExit[];
 
   beforeEach(async () => {
     exits = [];
-    cluster = new ReferenceCluster({
+    cluster = referenceCluster({
       seed: 1,
       nodes: ['n1', 'n2', 'n3', 'n4'],
       voters: ['n1', 'n2', 'n3'],
@@ -356,7 +357,7 @@ describe('sim cluster', () => {
   });
 
   test('the spare machine becomes a voter, loses its disk, and rejoins under a new name', async () => {
-    const changing = new ReferenceCluster({
+    const changing = referenceCluster({
       seed: 1,
       nodes: ['n1', 'n2', 'n3'],
       voters: ['n1', 'n2', 'n3'],
@@ -381,12 +382,12 @@ describe('sim cluster', () => {
       .send({ method: 'GET', path: '/status', timeoutMs: 2_000 });
     expect(JSON.parse(response.body)).toMatchObject({ voters: ['n1', 'n2', 'n3'], learners: [] });
     expect([...(await changing.peerBytesSent()).keys()].toSorted()).toEqual(['n1', 'n2', 'n3']);
-    expect(changing.violation).toBeUndefined();
+    expect(changing.program.violation).toBeUndefined();
     await changing[Symbol.asyncDispose]();
   });
 
   test('reports a node that violates an invariant as exited, and names the invariant', async () => {
-    const faulty = new ReferenceCluster({
+    const faulty = referenceCluster({
       seed: 1,
       nodes: ['n1', 'n2', 'n3'],
       voters: ['n1', 'n2', 'n3'],
@@ -400,9 +401,9 @@ describe('sim cluster', () => {
     faulty.onExit((exit) => seen.push(exit));
     await Promise.all(faulty.nodes.map((node) => faulty.start(node)));
     await faulty.clock.sleep(5_000);
-    expect(faulty.violation?.invariant).toBe('durable-before-said');
-    expect(seen[0]).toMatchObject({ node: faulty.violation?.node, code: 1, signal: null });
-    expect(seen[0]?.output).toContain(faulty.violation?.message);
+    expect(faulty.program.violation?.invariant).toBe('durable-before-said');
+    expect(seen[0]).toMatchObject({ node: faulty.program.violation?.node, code: 1, signal: null });
+    expect(seen[0]?.output).toContain(faulty.program.violation?.message);
     await faulty[Symbol.asyncDispose]();
   });
 
@@ -413,7 +414,7 @@ describe('sim cluster', () => {
       }
     }
     const parts = () => ({ createRegisters: () => new ThrowingRegisters() });
-    await using faulty = new ReferenceCluster({
+    await using faulty = referenceCluster({
       seed: 1,
       nodes: ['n1'],
       voters: [],
@@ -428,7 +429,7 @@ describe('sim cluster', () => {
       .endpoint('n1', 'observer')
       .send({ method: 'GET', path: '/status', timeoutMs: 2_000 });
     await expect(status).rejects.toMatchObject({ code: 'closed' });
-    expect(faulty.violation).toMatchObject({
+    expect(faulty.program.violation).toMatchObject({
       invariant: 'core',
       message: expect.stringContaining('GET /status'),
     });

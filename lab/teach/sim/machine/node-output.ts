@@ -1,8 +1,8 @@
 /** What one node prints during a run, in all its incarnations. */
-import type { NodeId } from '../../formats/history/history.ts';
-import { incarnationMark } from '../../formats/history/trace.ts';
-import type { Print } from '../../formats/recording/program-run.ts';
-import { redact } from '../../support/secrets.ts';
+import type { NodeId } from '../../../formats/history/history.ts';
+import { incarnationMark } from '../../../formats/history/trace.ts';
+import type { Print } from '../../../formats/recording/program-run.ts';
+import { redact } from '../../../support/secrets.ts';
 
 /** Prints beyond this many characters are not kept in the log. */
 const keptCharactersMax = 8 * 2 ** 20;

@@ -1,12 +1,12 @@
 /**
- * A network in which each message waits until a scenario decides its delivery. It reads only a request's ID and clerk. As in MIT's
+ * The messages that wait until a scenario decides their delivery. Only a clerk's number is read from them. As in MIT's
  * network, nothing is duplicated, and a call between nodes never fails while its request can still arrive.
  */
-import { parseJson } from '../../support/parse-json.ts';
+import { responseTimeoutMs } from '../cluster/limits.ts';
+import type { PeerCall, PeerMessage } from '../cluster/peer-message.ts';
+import type { ScheduledEvent } from '../world/event-queue.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
 import type { ClockedNode } from './clocked-node.ts';
-import type { ScheduledEvent } from '../world/event-queue.ts';
-import { responseTimeoutMs } from '../incarnation/limits.ts';
 
 /**
  * A call whose request or response is lost fails after this time on the caller's clock. It exceeds a round trip,
@@ -20,9 +20,7 @@ export interface ClockedMessage {
   readonly callee: ClockedNode;
   /** The number of the clerk that made the call, or 0. */
   readonly clerk: number;
-  readonly line: Buffer;
-  /** Ends the call, with a response or without. Only the first time counts. */
-  readonly complete: (response?: Buffer) => void;
+  readonly message: PeerMessage;
 }
 
 /** A message that waits stays open. */
@@ -35,13 +33,15 @@ interface Rules {
   readonly timesOut: (request: ClockedMessage) => boolean;
 }
 
-export class ClockedNetwork {
+export class PendingMessages {
   /** The number of responses that have arrived. */
   responses = 0;
   #sent: ClockedMessage[] = [];
   readonly #held: ClockedMessage[] = [];
   /** The requests whose handlers have not returned. */
   readonly #handled = new Set<ClockedMessage>();
+  /** The same, and those whose calls have failed meanwhile. */
+  readonly #unanswered = new Map<PeerCall, { request: ClockedMessage; timeout: ScheduledEvent }>();
   readonly #requestsAt = new Map<ClockedNode | undefined, number>();
 
   readonly #rules: Rules;
@@ -64,23 +64,19 @@ export class ClockedNetwork {
     return this.#handled.values().some((request) => request.callee === callee && request.caller === caller);
   }
 
-  call(caller: ClockedNode, callee: ClockedNode, line: Buffer): void {
-    const { starts } = caller.process;
-    const { id, clerk = 0 }: { id?: unknown; clerk?: unknown } = parseJson(line.toString()) ?? {};
-    let isComplete = false;
-    const complete = (response?: Buffer): void => {
-      if (isComplete) return;
-      isComplete = true;
-      caller.process.complete(starts, Number(id), callee.process.id, response);
-    };
-    this.#sent.push({
-      what: 'requests',
-      caller,
-      callee,
-      clerk: Number(clerk),
-      line: Buffer.from(line),
-      complete,
-    });
+  addRequest(request: Omit<ClockedMessage, 'what'>): void {
+    this.#sent.push({ ...request, what: 'requests' });
+  }
+
+  /** Takes note that the handler of a call has returned, with a response or without. */
+  endHandler(call: PeerCall, response?: PeerMessage): void {
+    const { request, timeout } = this.#unanswered.get(call) ?? {};
+    if (request === undefined || timeout === undefined) return;
+    this.#unanswered.delete(call);
+    this.#handled.delete(request);
+    timeout.run = null;
+    if (response === undefined) fail(request);
+    else this.#sent.push({ ...request, what: 'responses', message: response });
   }
 
   /** Decides the delivery of all requests, and then of all responses. What the nodes send in turn stays open. */
@@ -98,7 +94,7 @@ export class ClockedNetwork {
   disconnect(matches: (request: ClockedMessage) => boolean): void {
     for (const request of [...this.#handled, ...this.#held].filter(matches)) {
       this.#handled.delete(request);
-      request.complete();
+      request.message.call?.end();
     }
   }
 
@@ -115,43 +111,39 @@ export class ClockedNetwork {
     return taken;
   }
 
-  async #settle(message: ClockedMessage, delivery: ClockedDelivery): Promise<void> {
-    const { what, caller, callee, line, complete } = message;
-    if (delivery === 'wait') this.#sent.push(message);
-    else if (delivery === 'hold') this.#held.push(message);
-    else if (
-      delivery === 'drop' ||
-      this.#rules.isCut(message) ||
-      (what === 'requests' && !callee.process.isUp)
-    )
-      fail(message);
-    else if (what === 'requests') this.#handle(message);
+  async #settle(pending: ClockedMessage, delivery: ClockedDelivery): Promise<void> {
+    const { what, caller, callee, message } = pending;
+    if (delivery === 'wait') this.#sent.push(pending);
+    else if (delivery === 'hold') this.#held.push(pending);
+    else if (delivery === 'drop' || this.#rules.isCut(pending) || (what === 'requests' && !callee.isUp))
+      fail(pending);
+    else if (what === 'requests') this.#handle(pending);
     else {
       this.responses += 1;
-      complete(line);
+      message.call?.end(message.payload);
     }
     await (what === 'requests' ? callee : caller).clock.drain();
   }
 
   #handle(request: ClockedMessage): void {
-    const { caller, callee, line } = request;
-    this.#handled.add(request);
+    const { callee, message } = request;
     this.#requestsAt.set(callee, this.requestsAt(callee) + 1);
+    if (message.call !== undefined) this.#awaitHandler(request, message.call);
+    callee.simulated.receive(message);
+  }
+
+  #awaitHandler(request: ClockedMessage, call: PeerCall): void {
+    this.#handled.add(request);
     const startTimer = (): ScheduledEvent =>
-      caller.clock.after(responseTimeoutMs * nsPerMs, () => {
+      request.caller.clock.after(responseTimeoutMs * nsPerMs, () => {
         if (this.#rules.timesOut(request)) this.disconnect((each) => each === request);
-        else timeout = startTimer();
+        else handler.timeout = startTimer();
       });
-    let timeout = startTimer();
-    callee.process.handle(line, (response) => {
-      this.#handled.delete(request);
-      timeout.run = null;
-      if (response === undefined) fail(request);
-      else this.#sent.push({ ...request, what: 'responses', line: Buffer.from(response) });
-    });
+    const handler = { request, timeout: startTimer() };
+    this.#unanswered.set(call, handler);
   }
 }
 
-function fail({ caller, complete }: ClockedMessage): void {
-  caller.clock.after(failsAfterMs * nsPerMs, complete);
+function fail({ caller, message }: ClockedMessage): void {
+  caller.clock.after(failsAfterMs * nsPerMs, () => message.call?.end());
 }

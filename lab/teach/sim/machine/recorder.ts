@@ -1,6 +1,6 @@
 /** Collects what one node does, event by event, while a failure is replayed. */
-import type { NodeId } from '../../formats/history/history.ts';
-import { writesBetween } from '../../formats/recording/fields.ts';
+import type { NodeId } from '../../../formats/history/history.ts';
+import { writesBetween } from '../../../formats/recording/fields.ts';
 import type {
   Caused,
   Fields,
@@ -8,7 +8,7 @@ import type {
   Output,
   RecordedEvent,
   Write,
-} from '../../formats/recording/recording.ts';
+} from '../../../formats/recording/recording.ts';
 
 type Draft = { -readonly [Key in keyof RecordedEvent]: RecordedEvent[Key] } & {
   writes: Write[];

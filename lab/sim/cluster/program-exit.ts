@@ -8,3 +8,6 @@ export class ProgramExit extends Error {
     this.code = code;
   }
 }
+
+/** Thrown through a node's code if it is killed in the middle of a step. */
+export class Killed extends Error {}

@@ -20,7 +20,7 @@ const courseLimits = {
 
 /** A unit of a guest's work takes longer, because its own instructions are not counted. */
 export const guestLimits = { ...courseLimits, work: { initial: 1e8, perSecond: 1e7 } };
-type Limits = typeof courseLimits;
+export type UsageLimits = typeof courseLimits;
 
 /** A longer request counts as several, because the capture keeps its entries. */
 const bytesPerRequest = 8_192;
@@ -50,7 +50,7 @@ export interface WorkBudget {
 export class Usage {
   readonly #nowNs: () => number;
   readonly #budget: WorkBudget;
-  readonly #limits: Limits;
+  readonly #limits: UsageLimits;
   readonly #used = { work: 0, requests: 0 };
   #stepWork = 0;
 
@@ -91,7 +91,7 @@ export class Usage {
       );
   }
 
-  #exceeds(name: keyof Limits, amount: number): boolean {
+  #exceeds(name: keyof UsageLimits, amount: number): boolean {
     const { initial, perSecond } = this.#limits[name];
     this.#used[name] += amount;
     return this.#used[name] > initial + (perSecond * this.#nowNs()) / 1e9;
@@ -102,9 +102,13 @@ const count = (number: number): string => number.toLocaleString('en-US');
 
 export const describeWork = (work: number): string => `${count(work)} units of work`;
 
-function describe({ initial, perSecond }: Limits['work'], unit: string): string {
+function describe({ initial, perSecond }: UsageLimits['work'], unit: string): string {
   return `${count(initial)} ${unit} plus ${count(perSecond)} per virtual second`;
 }
 
 /** `Call` returns false after this long without a response, as it does over TCP. */
 export const responseTimeoutMs = 2_200;
+/** The node contract gives a node this long to start. */
+export const startMsMax = 10_000;
+/** A lock counts as deadlocked if it has been held this long without faults. A lost RPC takes less than half. */
+export const deadlockNs = 5e9;
