@@ -94,7 +94,7 @@ const optionalFields = z.object({
   snapshot: method.optional(),
   maintain: method.optional(),
   digest: method.optional(),
-  snapshotInstallLine: z.custom(types.isRegExp, 'a regular expression').optional(),
+  snapshotInstallLine: z.custom((value) => types.isRegExp(value), 'a regular expression').optional(),
   members: members.optional(),
 });
 
