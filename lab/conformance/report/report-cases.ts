@@ -76,7 +76,7 @@ export function reportedCase(result: TestResult<CheckName>, links: CaseLinks = {
   };
 }
 
-/** Adds the text of the evidence. */
+/** States the evidence. Its events are the key lines of the transcript, which a crash-point test case has joined by now. */
 function withDetails(result: FailedResult<CheckName>): FailedResult<CheckName> {
   const { expected, seen, location, crash, transcript } = result;
   const details = [
@@ -84,9 +84,9 @@ function withDetails(result: FailedResult<CheckName>): FailedResult<CheckName> {
     ...(crash?.calls ?? []),
     ...renderTranscript(transcript),
   ];
-  const [first, ...others] = result.evidence;
+  const events = transcript.flatMap(({ isKey }, at) => (isKey === true ? at : []));
   const summary = `${titleOf(result)} Expected ${expected}; ${seen}`;
-  return { ...result, evidence: [{ events: [], ...first, summary, details }, ...others] };
+  return { ...result, evidence: [{ summary, events, details }] };
 }
 
 function fieldsOf(result: TestResult<CheckName>): object {

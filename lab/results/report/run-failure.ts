@@ -35,9 +35,6 @@ const labels = {
   rule: { en: 'rule', zh: '规则' },
 } as const;
 
-/** The pieces of evidence that are shown for an inconclusive property. */
-const reasonsMax = 2;
-
 /** @param language the language of the headline, the steps and the explanation; the rest is always in English */
 export function runFailure(whole: Judgement, info: RunInfo, language: Language = 'en'): FailureScreen {
   const judgement = reportedJudgement(whole);
@@ -124,10 +121,9 @@ function undecidedScreen(judgement: Judgement, info: RunInfo, language: Language
   return isError ? screen : withNodeOutput(screen, runOutput(judgement, info));
 }
 
-function reasonRow({ name, outcome, evidence }: PropertyResult): Row {
-  const reasons = evidence.slice(0, reasonsMax).map(({ summary }) => summary);
-  const more = evidence.length > reasonsMax ? ` The report has ${evidence.length - reasonsMax} more.` : '';
-  return ['reason', `${titleOfCheck(name)}: ${reasons.join(' ') || outcome}${more}`];
+function reasonRow({ name, outcome, evidence: [first, ...others] }: PropertyResult): Row {
+  const more = others.length === 0 ? '' : ` The report has ${others.length} more.`;
+  return ['reason', `${titleOfCheck(name)}: ${first?.summary ?? outcome}${more}`];
 }
 
 /** Names the adapter's field after a stale read that it would allow. */

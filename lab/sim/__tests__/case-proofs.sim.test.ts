@@ -55,3 +55,14 @@ test.each([
   expect(results.filter(isDeviation)).not.toEqual([]);
   expect(results.flatMap(flawsOfProof)).toEqual([]);
 });
+
+test('a failure names the transcript lines that prove it', async () => {
+  const [result] = await runCasesInVirtualTime({
+    seed: 1,
+    mutant: mutantNamed('votes-twice'),
+    cases: selectCases('one-vote'),
+  });
+  const [check] = concludedCases(result === undefined ? [] : [result]).checks;
+  const lines = check?.evidence?.[0]?.events.map((at) => result?.transcript[at]?.says) ?? [];
+  expect(lines.filter((says) => says?.includes('RequestVote')).length).toBeGreaterThanOrEqual(2);
+});
