@@ -4,9 +4,16 @@ import type { FailureScreen } from '../../results/report/failure-screen.ts';
 import { replaceFile } from '../../support/replace-file.ts';
 import { exceptionUnlessQuoted, type HasOutput } from './case-exception.ts';
 
-/** @param name the name of a test case or a reproducer */
+/**
+ * Returns the file's path from its report. The tutorial's page also calls this, and has no `node:path`.
+ * @param name the name of a test case or a reproducer
+ */
+export function outputLink(name: string): string {
+  return `nodes/${name}.log`;
+}
+
 export function outputFile(folder: string, name: string): string {
-  return join(folder, 'nodes', `${name}.log`);
+  return join(folder, outputLink(name));
 }
 
 /** @returns the path of the file, or undefined if there is no output to save */

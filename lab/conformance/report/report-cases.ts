@@ -18,7 +18,7 @@ import {
   type FailedResult,
   type TestResult,
 } from '../runner/test-result.ts';
-import { outputFile } from './case-output.ts';
+import { outputLink } from './case-output.ts';
 import { caseScreen, findingScreen, type CaseLinks } from './case-screen.ts';
 import { callList, caseHeadline, caseViewer } from './case-viewer.ts';
 import { titleOf } from './describe-failure.ts';
@@ -107,7 +107,7 @@ function hasEvidence(result: TestResult): boolean {
 }
 
 function viewOf(result: TestResult, link: ViewerLink | undefined): CheckView {
-  const file = outputFile('.', result.name);
+  const file = outputLink(result.name);
   const output =
     result.output === undefined ? nothing : markup`<p>The node's output: <a href="${file}">${file}</a></p>`;
   return {
