@@ -44,6 +44,7 @@ test.each([Buffer.from(text), utf16()])(
 test.each([
   ['a legacy code page', 'h', Buffer.from('Müller\n', 'latin1'), /not UTF-8/],
   ['gzip under another name', 'h', gzipSync(text), /ends in \.gz/],
+  ['UTF-16 without a byte-order mark', 'h', Buffer.from('{}', 'utf16le'), /not UTF-8/],
   ['zstd', 'h.zst', zstdCompressSync(text), /unpack it/],
   ['gzip that is cut off', 'h.gz', gzipSync(text).subarray(0, -12), /valid gzip/],
   [

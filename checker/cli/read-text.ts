@@ -15,21 +15,21 @@ const chunkBytes = 1 << 22;
  * @throws HistoryError if the bytes are not such text. Replacing them could make different values equal.
  */
 export async function* textChunksOf(file: string, standardInput: Chunks): AsyncGenerator<string> {
-  const name = file === '-' ? 'standard input' : file;
+  const notText = new HistoryError(
+    'bad-format',
+    `${file === '-' ? 'standard input' : file} is not UTF-8 text. If it is compressed, unpack it; only a gzip file whose name ends in .gz is read as it is. Otherwise save it as UTF-8.`,
+  );
   let decoder: InstanceType<typeof TextDecoder> | undefined;
   try {
     for await (const bytes of file === '-' ? standardInput : bytesOf(file)) {
       decoder ??= new TextDecoder(getBOMEncoding(bytes) ?? 'utf-8', { fatal: true });
+      const text = decoder.decode(bytes, { stream: true });
+      if (text.includes('\0')) throw notText;
       // If several logs were concatenated, each may start with its own byte-order mark.
-      yield decoder.decode(bytes, { stream: true }).replaceAll('\n\uFEFF', '\n');
+      yield text.replaceAll('\n\uFEFF', '\n');
     }
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ERR_ENCODING_INVALID_ENCODED_DATA')
-      throw new HistoryError(
-        'bad-format',
-        `${name} is not UTF-8 text. If it is compressed, unpack it; only a gzip file whose name ends in .gz is read as it is. Otherwise save it as UTF-8.`,
-      );
-    throw error;
+    throw (error as NodeJS.ErrnoException).code === 'ERR_ENCODING_INVALID_ENCODED_DATA' ? notText : error;
   }
 }
 
