@@ -30,6 +30,7 @@ import { optionsNamed, rejectFlags } from './reject-flags.ts';
 import { replayRun, replaySavedRun } from './replay-run.ts';
 import { addReproducerOptions, shrinkDefaults } from './reproducer-options.ts';
 import { logLine } from './log-line.ts';
+import { migrateShrunkHeader } from '../formats/migrate/scenario.ts';
 
 interface ReplayOptions extends RunFlags, ExpectedFailuresOptions {
   readonly times: number;
@@ -149,7 +150,7 @@ async function replayScenario(file: string, options: ReplayOptions): Promise<num
     return (await runClockedFile({ file, scenario, testbed }, options, interrupt.signal)).exitCode;
   }
   if (isInRun(file, failedScenarioFile))
-    return replayRun(dirname(file), options, await readText(file, 'the scenario', 1));
+    return replayRun(dirname(file), options, migrateShrunkHeader(await readText(file, 'the scenario', 1)));
   const spec = await recordedNode(
     file,
     existsSync(join(dirname(file), 'plan.json')) ? await recordOfRun(dirname(file)) : undefined,

@@ -8,7 +8,6 @@ import type { CertainViolation, ChangeStall, HistoryEvent } from '../formats/his
 import type { HistoryTail, StoredHistory } from '../formats/history/read-history.ts';
 import { historyMonitor } from '../formats/history/history-monitor.ts';
 import { plannedFaults } from '../formats/plan/scenario/plan-scenarios.ts';
-import { upgradePlan } from '../formats/plan/scenario/upgrade.ts';
 import { LabError } from '../support/lab-error.ts';
 import { affectsDisks, isTriggered, type Plan } from '../formats/plan/plan.ts';
 import { hasViolation, lookForLosses } from './final-reads/look-for-losses.ts';
@@ -105,8 +104,7 @@ const lastResponsesMs = 250;
 const showingDataLoss = new Set<string | undefined>(['linearizable', 'status-promises']);
 
 export async function run(settings: RunnerSettings): Promise<RunOutcome> {
-  const { virtualClock } = settings;
-  const plan = upgradePlan(settings.plan);
+  const { plan, virtualClock } = settings;
   // Aborts when the run must stop early. The reason is a `LabError` if the lab is the cause, and a string
   // otherwise.
   const stopping = new AbortController();

@@ -1,6 +1,6 @@
 /**
  * All that a run knows of the executors in `schedule/`. Only a plan with a `schedule` needs them: a user's file, a
- * stored run, or a released rubric. A generated plan has only scenarios.
+ * stored run, or a rubric's plan. A generated plan has only scenarios.
  */
 import type { Random } from '@raft-lab/workloads';
 import type { Step } from '../formats/plan/plan.ts';

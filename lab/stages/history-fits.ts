@@ -3,7 +3,6 @@ import { getHeapStatistics } from 'node:v8';
 import { memoryPerByte } from '../formats/history/read-history.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { playableScenarios } from '../formats/plan/scenario/plan-scenarios.ts';
-import { upgradePlan } from '../formats/plan/scenario/upgrade.ts';
 import { mebibyte } from '../os/limits/machine.ts';
 import { usage } from '../support/lab-error.ts';
 import { sum } from '../support/sum.ts';
@@ -30,7 +29,7 @@ export function requireHistoryFits(plan: Plan, heapBytes = getHeapStatistics().h
 }
 
 function expectedMs(plan: Plan): number {
-  const actions = playableScenarios(upgradePlan(plan)).flatMap((scenario) => scenario.actions);
+  const actions = playableScenarios(plan).flatMap((scenario) => scenario.actions);
   if (actions.length === 0) return plan.durationMs;
   const sleepsMs = sum(actions.map((action) => (action.kind === 'sleep' ? action.ms : 0)));
   return Math.max(scenarioStretch * plan.durationMs, sleepsMs);

@@ -3,12 +3,13 @@ import { usage } from '../../support/lab-error.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { readText } from '../../support/read-text.ts';
 import { documentMebibytesMax } from './located-document.ts';
-import { planSchema, type Plan } from './plan.ts';
+import type { Plan } from './plan.ts';
 import { readPlan } from './read-plan.ts';
 import { linesAboveLimit } from './scenario/latency-limit.ts';
 import { isScenarioFile, rejectMisnamedScenario, scenarioPlan } from './scenario/scenario-file.ts';
-import { upgradePlan, upgradeText } from './scenario/upgrade.ts';
 import { withConfinedWorkload, withResolvedWorkload } from './workload-file.ts';
+import { migratePlan, storedPlanSchema } from '../migrate/plan.ts';
+import { migrateScenarioFile } from '../migrate/scenario.ts';
 
 /** @throws LabError `usage` if the file cannot be read or is not a valid plan */
 export async function readPlanFile(path: string, base: Plan): Promise<Plan> {
@@ -29,13 +30,11 @@ async function planIn(path: string, base: Plan): Promise<Plan> {
       throw usage(
         `${path} looks like a plan in YAML or JSON, and not like a scenario. Let its name end in .yaml.`,
       );
-    try {
-      return scenarioPlan(scenario, path, base);
-    } catch (error) {
-      // A valid file runs as it is written. One that version 0.8 saved may have lines that are refused today.
-      if (upgradeText(scenario) === scenario) throw error;
-      return scenarioPlan(upgradeText(scenario), path, base);
-    }
+    return scenarioPlan(
+      migrateScenarioFile(scenario, { file: path, nodes: base.voters.length, timeoutMs: base.electionMs[1] }),
+      path,
+      base,
+    );
   }
   const text = await planText(path);
   rejectMisnamedScenario(text, path);
@@ -44,8 +43,8 @@ async function planIn(path: string, base: Plan): Promise<Plan> {
 
 /** Reads a complete plan, as stored with a run. */
 export async function readStoredPlan(path: string): Promise<Plan> {
-  const read = planSchema.safeParse(parseJson(await planText(path)));
-  if (read.success) return withConfinedWorkload(withResolvedWorkload(upgradePlan(read.data), path));
+  const read = storedPlanSchema.safeParse(parseJson(await planText(path)));
+  if (read.success) return withConfinedWorkload(withResolvedWorkload(migratePlan(read.data), path));
   const [issue] = read.error.issues;
   throw usage(
     `${path} is not a plan that this version of the lab can read: ${issue?.path.join('.') ?? ''} ${issue?.message ?? ''}`,

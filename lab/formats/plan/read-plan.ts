@@ -16,13 +16,13 @@ import {
   type Plan,
 } from './plan.ts';
 import { parsePlanned, plannedFaults } from './scenario/plan-scenarios.ts';
-import { upgradePlan } from './scenario/upgrade.ts';
+import { migratePlan, storedPlanSchema, type StoredPlan } from '../migrate/plan.ts';
 
 /**
  * Every field of a plan file is optional. A field that is present overrides the value from the generated
  * plan.
  */
-const planFileSchema = planSchema.extend({ workload: planSchema.shape.workload.partial() }).partial();
+const planFileSchema = storedPlanSchema.extend({ workload: planSchema.shape.workload.partial() }).partial();
 type PlanFile = z.infer<typeof planFileSchema>;
 
 export class PlanError extends FileError {
@@ -40,7 +40,7 @@ export function readPlan(text: string, file: string, base: Plan): Plan {
   const document = new LocatedDocument(text, 'plan');
   const parsed = document.parse(planFileSchema);
   if ('problems' in parsed) throw new PlanError(file, parsed.problems);
-  const plan = upgradePlan(complete(parsed.data, base));
+  const plan = migratePlan(complete(parsed.data, base));
   const problems = [...tooShort(parsed.data, plan), ...contradictions(plan)].map(({ path, message }) =>
     document.problemAt(path, message),
   );
@@ -56,15 +56,15 @@ export function readPlan(text: string, file: string, base: Plan): Plan {
  */
 function tooShort(file: PlanFile, { durationMs, electionMs }: Plan): { path: Path; message: string }[] {
   const [, electionMax] = electionMs;
-  if (durationMs >= electionMax || planSchema.safeParse(file).success) return [];
+  if (durationMs >= electionMax || storedPlanSchema.safeParse(file).success) return [];
   const message = `a run of ${durationMs} milliseconds is shorter than an election timeout (${electionMax} ms); did you mean ${durationMs * 1_000}?`;
   return [{ path: ['durationMs'], message }];
 }
 
-function complete(file: PlanFile, base: Plan): Plan {
+function complete(file: PlanFile, base: Plan): StoredPlan {
   const stated = (fields: object = {}) =>
     Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
-  const plan: Plan = { ...base, ...stated(file) };
+  const plan: StoredPlan = { ...base, ...stated(file) };
   // The optional settings of the base's workload do not carry over to another one.
   const { name, rate, concurrency, keys } = base.workload;
   if (file.workload !== undefined)
@@ -95,7 +95,7 @@ export function stepNeeds(schedule: Plan['schedule']): Plan['coverage'] {
  * @throws LabError `usage` naming the first problem
  */
 export function requireValidPlan(plan: Plan): void {
-  const [problem] = planSchema.safeParse(plan).error?.issues ?? contradictions(upgradePlan(plan));
+  const [problem] = planSchema.safeParse(plan).error?.issues ?? contradictions(plan);
   if (problem !== undefined)
     throw usage(
       `The plan is not valid, so the run was not started: ${problem.path.join('.')}: ${problem.message}. The fields of a plan are described in docs/reference/plan.md.`,

@@ -26,7 +26,7 @@ test("a store's commit on half of its voters is advice, and aims the search", as
   const voters = ['n1', 'n2', 'n3', 'n4'];
   const fault = { kind: 'partition', shape: 'isolate', target: 'n1', cut: 'close' } as const;
   const run = new RunBuilder({ nodes: voters, voters })
-    .observe(0, { f: 'setup', value: { hasAdapter: true } })
+    .observe(0, { f: 'setup', value: { hasAdapter: true, declares: [] } })
     .allUp(1)
     .step(100, 900, 's', fault, { rules: cutBetween(['n1', 'n2'], ['n3', 'n4']) })
     .write('a', { process: 0, from: 200, to: 210 })

@@ -8,10 +8,8 @@ import type { Feature } from '../features.ts';
 import { faultTraits, type Fault, type Plan } from '../plan.ts';
 import type { PlannedScenario } from './planned-scenario.ts';
 import { onlyScenario } from './copies.ts';
-import { upgradePlan } from './upgrade.ts';
 
-export type PlayableScenario = Scenario &
-  Omit<PlannedScenario, 'actions' | 'features'> & { readonly idPrefix: string };
+export type PlayableScenario = Scenario & PlannedScenario & { readonly idPrefix: string };
 
 /**
  * @param at the scenario's position in the plan
@@ -46,7 +44,7 @@ const parsedFaults = new WeakMap<PlannedScenario, readonly Fault[]>();
 
 /** Returns the faults of a plan's steps and scenarios. The targets of the latter are the scenarios' own names. */
 export function plannedFaults(plan: Plan): Fault[] {
-  const { schedule, scenarios = [] } = upgradePlan(plan);
+  const { schedule, scenarios = [] } = plan;
   const ofScenarios = scenarios.flatMap((planned) => {
     const faults = parsedFaults.get(planned) ?? faultsOf(parsePlanned(planned, plan));
     parsedFaults.set(planned, faults);

@@ -1,6 +1,5 @@
 /** A scenario as a plan stores it. */
 import * as z from 'zod';
-import { compiledFields } from './compiled-fields.ts';
 
 export const scenarioSchema = z.strictObject({
   name: z.string().min(1).max(64),
@@ -23,7 +22,6 @@ export const scenarioSchema = z.strictObject({
   idPrefix: z.string().min(1).max(32).optional(),
   /** The id of the step that follows it. By default, it follows all steps. */
   before: z.string().optional(),
-  ...compiledFields,
 });
 
 export type PlannedScenario = z.infer<typeof scenarioSchema>;

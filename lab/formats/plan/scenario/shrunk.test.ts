@@ -5,7 +5,6 @@ import { isShrunkText, shrunkHeader } from './shrunk.ts';
 test.each([
   [`${shrunkHeader}: linearizable\nnodes 3`, true],
   ['# my regression test\nnodes 3\nshrunk', true],
-  ['# Shrunk from a failed run: linearizable', true],
   ['# shrunk by hand', false],
   ['# Saved from a failed run: linearizable', false],
 ])('a scenario that begins with %j is shrunk: %s', (start, expected) => {

@@ -4,7 +4,6 @@
  */
 import { hasSetting } from '../../../scenario/settings.ts';
 import type { Plan } from '../plan.ts';
-import { hasFormerShrunkHeader } from './upgrade.ts';
 
 export const shrunkHeader = 'shrunk # from a failed run';
 export const savedHeader = '# Saved from a failed run';
@@ -16,7 +15,7 @@ export function savedKindOf({ scenarios = [] }: Plan): string | undefined {
 }
 
 export function isShrunkText(text: string): boolean {
-  return hasSetting(text, 'shrunk') || hasFormerShrunkHeader(text);
+  return hasSetting(text, 'shrunk');
 }
 
 export function isShrunkPlan({ scenarios = [] }: Plan): boolean {
