@@ -2,7 +2,7 @@
 import { anyModel, type Model, type ModelState } from '../model.ts';
 import type { Operation } from '../operation.ts';
 import { splitByKey } from '../partitions.ts';
-import type { CheckResult, Verdict, VerbosePartition, VerboseResult, Wording } from '../result.ts';
+import type { CheckResult, Verdict, VerboseResult, Wording } from '../result.ts';
 import { finiteOrNull, keyData, type KeyData } from './key-data.ts';
 import { pageScript } from './page-script.ts';
 import { pageStyle } from './page-style.ts';

@@ -19,7 +19,6 @@ import { ShrinkBudget } from './shrink-budget.ts';
 import { shrinkInSimulator } from './shrink-in-simulator.ts';
 import { interrupted, type StageContext } from '../../stages/stage.ts';
 import type { SimulatedInfo, EvidenceSink } from './store.ts';
-import type { Search } from '../../stages/search/search.ts';
 import { explainsKind, failureKind } from '../../stages/shrink/failure-kind.ts';
 import { isShrunkPlan } from '../../formats/plan/scenario/shrunk.ts';
 import { shrunkRunFolder } from '../../results/report/failed-scenario.ts';
@@ -34,8 +33,9 @@ export interface SimulatedRunOptions
   extends
     Omit<SimulatedInfo, 'details'>,
     Pick<RunInfo, 'notes' | 'search' | 'shrunkScenario'>,
-    Pick<Search, 'onDigest'>,
     Pick<SourceOptions, 'shrink'> {
+  /** Receives a line with the digest of the run, which is the same in every replay. */
+  readonly onDigest?: (line: string) => void;
   /** Set for a plan that the user gave, whose faults all stay. */
   readonly keepsPlan?: boolean;
   /** The result that a search got for the same plan. */

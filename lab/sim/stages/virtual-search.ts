@@ -49,7 +49,6 @@ export function virtualSearcher(
     shrink = !hasFailure && context.shrinks !== false,
     ignoredRules = harmlessRules(context),
     replay,
-    onDigest,
   } = search;
   const mode = { stalls, shufflesInputs: true, ...(ignoredRules.length > 0 && { ignoredRules }) };
   const pool = openPool(simulator, search, signal);
@@ -77,7 +76,6 @@ export function virtualSearcher(
         search.shrink === undefined && { shrunkScenario: { reason: 'an earlier stage has failed too' } }),
       notes,
       fixed,
-      onDigest,
       first,
       search: info,
     });

@@ -9,7 +9,7 @@ import { addRun, concludeSearch, emptyTally, type SearchEvidence, type SearchRes
 
 export async function searchRuns(
   searcher: Searcher,
-  { seeds, workMax, kindOf = searcher.kindOf, reportsPass, stopsAtLimit }: Search,
+  { seeds, workMax, kindOf = searcher.kindOf, stopsAtLimit }: Search,
   signal: AbortSignal,
 ): Promise<SearchResult> {
   using _ = { [Symbol.dispose]: () => searcher.release?.() };
@@ -47,9 +47,8 @@ export async function searchRuns(
   await previewing;
   tally = { ...tally, skippedFaults: searcher.skippedFaults ?? [] };
   const doubted = searcher.requiresEach ? (first.error ?? first.undecided) : undefined;
-  const other = doubted ?? (reportsPass === true && !signal.aborted ? first.pass : undefined);
   const reports: StageResult<CheckedRun>[] = [];
-  for (const run of failed.size > 0 || other === undefined ? failed.values() : [other])
+  for (const run of failed.size > 0 || doubted === undefined ? failed.values() : [doubted])
     reports.push(await run.report(tally));
   const [decisive] = reports;
   const result =

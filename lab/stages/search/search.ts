@@ -28,8 +28,6 @@ export interface Search {
   readonly kindOf?: (failed: readonly PropertyResult[]) => string;
   /** Whether a failed plan is shrunk. By default it is, unless the user is waiting for a known failure. */
   readonly shrink?: boolean;
-  /** Whether the first run is reported if all have passed. */
-  readonly reportsPass?: boolean;
   /** Where the runs are stored. By default, `<out>/search` for real clusters, and `out` for a simulated run. */
   readonly folder?: string;
 
@@ -45,8 +43,6 @@ export interface Search {
   readonly workers?: number;
   /** The command that replays `folder`. If it is set, each reported run is stored there as `seed-N`. */
   readonly replay?: string;
-  /** Receives a line with the digest of a reported run, which is the same in every replay. */
-  readonly onDigest?: ((line: string) => void) | undefined;
 }
 
 export interface SeedRun extends SeedVerdict, Pick<SearchEvidence, 'examined' | 'skippedDiskFaults'> {

@@ -21,7 +21,11 @@ const course = join(import.meta.dirname, '../raftgo');
 
 const goTest = (raft: string, pattern: string, ...more: string[]) =>
   raftLab(['verify', '--course', raft, '--stage', 'course-tests', '--only', pattern, ...more]);
-const argumentsOf = (command = '') => command.replaceAll("'", '').split(' ').slice(1);
+const argumentsOf = (command = '') =>
+  command
+    .replaceAll("'", '')
+    .replace(/^(?:npx )?raft-lab /, '')
+    .split(' ');
 const context = { signal: new AbortController().signal };
 
 describeWith('go')('with Go', () => {
@@ -33,11 +37,11 @@ describeWith('go')('with Go', () => {
   test('finds the failing seeds, replays one, and leaves the folder unchanged', async () => {
     const files = () => readdir(dirname(raft), { recursive: true });
     const before = await files();
-    const search = await courseTestsStage(
-      { course: raft },
-      { ...context, out: await folder() },
-      { pattern: '3[ABC]', seeds: 20, timeMs: Infinity },
-    );
+    const search = await courseTestsStage({ course: raft }, context, {
+      pattern: '3[ABC]',
+      seeds: 20,
+      timeMs: Infinity,
+    });
     const { runs, problems } = search.evidence;
     expect(exitCodeOf(search)).toBe(2);
     expect(problems).toMatchObject([{ test: 'TestUnlucky3C', outcome: 'failed' }]);
