@@ -67,8 +67,8 @@ test('if a command cannot be learned, the first test case fails and those that d
   const names = ['leads-and-commits', 'long-log-survives-restart', 'log-survives-restart'];
   expect((await run(sendsNoLargeEntries, names)).map(summarize)).toEqual([
     ['leads-and-commits', 'leader-serves'],
-    ['long-log-survives-restart', 'inconclusive'],
     ['log-survives-restart', 'passed'],
+    ['long-log-survives-restart', 'inconclusive'],
   ]);
 });
 

@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test } from '@jest/globals';
+import { afterAll, expect, jest, test } from '@jest/globals';
 import { AdapterEndpoint } from '../../adapters/adapter-endpoint.ts';
 import type { Adapter } from '../../adapters/adapter.ts';
 import type { Endpoint } from '../../adapters/endpoint.ts';
@@ -13,6 +13,7 @@ import { SkipError } from '../../conformance/api/mismatch.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { formationMsOf } from '../adapter-check/setup-record.ts';
 import { isAdapterChecked, withAdapterCheck } from '../adapter-check/with-adapter-check.ts';
+import { StallDetector } from '../../support/load-meter.ts';
 import type { StageContext } from '../stage.ts';
 import { runOnRealNodes } from '../../conformance/api/cluster-fixture.ts';
 import { ensureChangesChecked, setupClusterOptions } from './setup-cluster.ts';
@@ -186,6 +187,27 @@ test.each([
     expect(shown.some((text) => /again.*slow-check/.test(text))).toBe(clusters > 1);
   },
 );
+
+test('a check that the lab stalls in twice is inconclusive, and so are the later ones', async () => {
+  const { node, counts } = fakeStore();
+  const stalling: ApiCheck = {
+    ...nodesStart,
+    name: 'stalling',
+    run({ cluster }): Promise<void> {
+      void cluster.clock.sleep(10_000);
+      return Promise.reject(new SkipError('earlier-failure', 'it took long'));
+    },
+  };
+  let stalledMs = 0;
+  using _ = jest
+    .spyOn(StallDetector.prototype, 'stalledMs', 'get')
+    .mockImplementation(() => (stalledMs += 1e6));
+  const { findings } = await runOnRealNodes(node, context, {
+    checks: [nodesStart, stalling, { ...nodesStart }],
+  });
+  const overloaded = { outcome: 'inconclusive', cause: 'overload' };
+  expect([counts.clusters, findings]).toMatchObject([2, [{ outcome: 'passed' }, overloaded, overloaded]]);
+});
 
 test.each([true, false])(
   'on a busy machine, wrong data after a long wait is not checked again (stopsAtFailure: %s)',

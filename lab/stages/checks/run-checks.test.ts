@@ -1,0 +1,94 @@
+/** The runner on fixtures without nodes. A check's name lists its outcome in each batch. */
+import { expect, test } from '@jest/globals';
+import type { CheckKind, Named, NamedResult } from './check-kind.ts';
+import { runChecks, type Batch, type Fixture, type RunOptions } from './run-checks.ts';
+
+const kind: CheckKind<NamedResult> = {
+  noun: 'check',
+  failureOf: ({ name, outcome }) => (outcome === 'failed' ? { api: name, seen: '' } : undefined),
+  checksOf: () => [],
+};
+const outcomes = { p: 'passed', f: 'failed', '?': 'inconclusive' } as const;
+
+/** Runs two batches. The first leaves its inconclusive results to the second. Returns what ran, and the results. */
+async function run(
+  names: readonly string[],
+  traits: Pick<Batch<Named, NamedResult>, 'isSequence' | 'runsToEnd'> = {},
+  options: RunOptions<NamedResult> = {},
+) {
+  const checks = names.map((name) => ({ name }));
+  const ran: string[][] = [];
+  const fixture: Fixture<Named, NamedResult> = function* (open) {
+    for (const at of [0, 1]) {
+      const own: string[] = [];
+      ran.push(own);
+      yield {
+        ...traits,
+        checks: traits.isSequence ? checks : open().map(({ check }) => check),
+        run({ name }) {
+          own.push(name);
+          return Promise.resolve({ name, outcome: outcomes[name[at] as keyof typeof outcomes] });
+        },
+        isProvisional: ({ outcome }) => at === 0 && outcome === 'inconclusive',
+      };
+    }
+  };
+  const results = await runChecks(kind, checks, fixture, options);
+  return { ran, results: results.map(({ outcome }) => outcome) };
+}
+
+test('only a provisional result is repeated, and the results keep the order of the checks', async () => {
+  expect(await run(['?p', 'fp', '??'])).toEqual({
+    ran: [
+      ['?p', 'fp', '??'],
+      ['?p', '??'],
+    ],
+    results: ['passed', 'failed', 'inconclusive'],
+  });
+});
+
+test('a sequence ends at a provisional result and starts over, but a failure stays', async () => {
+  expect(await run(['fp', 'pf', '?p', 'pp'], { isSequence: true })).toEqual({
+    ran: [
+      ['fp', 'pf', '?p'],
+      ['fp', 'pf', '?p', 'pp'],
+    ],
+    results: ['failed', 'failed', 'passed', 'passed'],
+  });
+});
+
+test('a run stops at the first failure that is not expected', async () => {
+  const expected = { file: '', entries: [{ api: 'f1', reason: '' }] };
+  const { ran } = await run(['f1', 'f2', 'p'], {}, { stopsAtFailure: true, expected });
+  expect(ran).toEqual([['f1', 'f2']]);
+});
+
+test('a cheap batch runs to its end after a failure, but no later batch starts', async () => {
+  expect(await run(['f', '?p', 'p'], { runsToEnd: true }, { stopsAtFailure: true })).toEqual({
+    ran: [['f', '?p', 'p']],
+    results: ['failed', 'passed'],
+  });
+});
+
+test('an error aborts the other lanes, and the fixture is released after they have ended', async () => {
+  const events: string[] = [];
+  const checks = [{ name: 'waits' }, { name: 'throws' }, { name: 'never starts' }];
+  const fixture: Fixture<Named, NamedResult> = function* (_, signal) {
+    try {
+      yield {
+        checks,
+        lanes: 2,
+        async run({ name }) {
+          if (name === 'throws') throw new Error('no port is free');
+          await new Promise((resolve) => signal.addEventListener('abort', resolve));
+          events.push(name);
+          throw new Error('the node was killed');
+        },
+      };
+    } finally {
+      events.push('released');
+    }
+  };
+  await expect(runChecks(kind, checks, fixture)).rejects.toThrow('no port is free');
+  expect(events).toEqual(['waits', 'released']);
+});
