@@ -11,7 +11,7 @@ import { Mismatch, SkipError } from './mismatch.ts';
 import type { ExaminedNodes } from './examined-nodes.ts';
 import { wordedForStores } from './store-wording.ts';
 import { describePeerMessages } from './peer-messages.ts';
-import { ruleOfExchange } from './proven-rule.ts';
+import { ruleOfStalledExchange } from './stalled-write.ts';
 
 /**
  * How long to wait for the exit event of a node that has stopped responding. Its connections close before the
@@ -141,7 +141,7 @@ async function attemptCheck(
     const mayRepeat = !isDecided && isSuspicion && tries < triesMax && nodes.records.newExit === undefined;
     if (mayRepeat) return attemptCheck(nodes, check, tries + 1, since);
     const messages = nodes.cluster.peerTraffic?.().messages.slice(since);
-    const provenRule = last && messages && ruleOfExchange(last, messages, nodes.names.length);
+    const provenRule = last && messages && ruleOfStalledExchange(last, messages, nodes.names);
     const peerMessages = last && messages && isUnknown(last) ? describePeerMessages(last.node, messages) : [];
     return {
       ...failed(check, error),

@@ -1,6 +1,11 @@
 /** Tells from a leader's messages at which point a write got stuck. */
+import { MessageIndex } from '../../check/invariants/messages/message-index.ts';
+import { isQuorum } from '../../check/invariants/quorums.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
+import type { NodeId } from '../../formats/history/history.ts';
+import type { MessageLine } from '../../formats/history/messages.ts';
 import type { AppendEntries } from '../../formats/history/rpc.ts';
+import type { Exchange } from './exchange.ts';
 
 interface StalledWrite {
   readonly value: string;
@@ -44,4 +49,31 @@ export function ruleOfStalledWrite({
   if (isRetry === undefined) return 'clients-answered';
   // A new key may have been mistaken for an old one, which no rule describes.
   return isRetry ? 'retries-once' : undefined;
+}
+
+/**
+ * Like `ruleOfStalledWrite`, for the exchange that an API check has cited, if that is a write which timed out.
+ * @param messages those since the check began
+ */
+export function ruleOfStalledExchange(
+  { node, request, outcome }: Exchange,
+  messages: readonly MessageLine[],
+  voters: readonly NodeId[],
+): RaftRuleName | undefined {
+  const [, value] = /^\{"value":"(\w+)"\}$/.exec(request.body ?? '') ?? [];
+  if (value === undefined || outcome.kind !== 'none' || outcome.code !== 'timeout') return undefined;
+  const config = { voters, outgoing: [] };
+  const monitor = new MessageIndex({
+    isTracked: (name) => name === node,
+    voterConfigs: [config],
+    initialEntries: 0,
+  });
+  for (const line of messages) monitor.addLine(line);
+  const appends = monitor.exchanges.flatMap(({ from, request: call }) =>
+    from === node && call.type === 'AppendEntries' ? call : [],
+  );
+  const term = appends[0]?.term ?? 0;
+  const isOnMajority = (index: number): boolean =>
+    isQuorum(config, (voter) => monitor.node(node).isReplica(voter, term, index));
+  return ruleOfStalledWrite({ value, appends, isOnMajority });
 }

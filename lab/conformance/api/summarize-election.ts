@@ -1,4 +1,9 @@
 /** Says how far the nodes got in agreeing on a leader. Each sentence states only what was observed. */
+import { checkCapture } from '../../check/invariants/messages/check-capture.ts';
+import { isBindingVoteRequest } from '../../check/invariants/messages/rpc-facts.ts';
+import { isQuorum } from '../../check/invariants/quorums.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import type { MessageLine } from '../../formats/history/messages.ts';
 import { jsonObjectOf, type Exchange } from './exchange.ts';
 
@@ -39,6 +44,25 @@ export function summarizeElection(
   if (other === undefined) return `the nodes agreed on ${leader.node}, but not twice in a row`;
   const named = typeof other.leader === 'string' ? `${other.leader} as the leader` : 'no leader';
   return `${leader.node} leads term ${leader.term}, but ${other.node} reports ${other.term === leader.term ? named : `term ${other.term}`}`;
+}
+
+/** Returns the rule that a cluster without faults has violated, if the monitor's count of the votes shows one. */
+export function ruleOfFailedElection(
+  messages: readonly MessageLine[],
+  voters: readonly NodeId[],
+): RaftRuleName | undefined {
+  const config = { voters, outgoing: [] };
+  const { index, violations } = checkCapture(messages, config, []);
+  if (violations.some(({ rule }) => rule === 'elected-by-quorum')) return 'elected-by-quorum';
+  if (index.hasGap || voters.length === 1) return undefined;
+  if (index.exchanges.length === 0) return 'voters-campaign';
+  const hasWinner = index.exchanges.some(
+    ({ from, request }) =>
+      isBindingVoteRequest(request) &&
+      isQuorum(config, (voter) => index.node(from).hasVoteOf(voter, request.term)),
+  );
+  const hasLeader = index.exchanges.some(({ request }) => request.type === 'AppendEntries');
+  return hasWinner && !hasLeader ? 'leader-serves' : undefined;
 }
 
 function summarizeVotes(messages: readonly MessageLine[]): string {

@@ -3,9 +3,8 @@ import type { ApiCheck } from '../check.ts';
 import { describeOutcome, jsonObjectOf, type Exchange } from '../exchange.ts';
 import { Mismatch, SkipError } from '../mismatch.ts';
 import type { ExaminedNodes } from '../examined-nodes.ts';
-import { summarizeElection } from '../summarize-election.ts';
+import { ruleOfFailedElection, summarizeElection } from '../summarize-election.ts';
 import { describeStartCrash } from '../describe-crash.ts';
-import { ruleOfFailedElection } from '../proven-rule.ts';
 
 export const nodesStart: ApiCheck = {
   name: 'starts',
@@ -83,7 +82,7 @@ export const nodesElectLeader: ApiCheck = {
       [],
       {
         summary: summarizeElection([...polls, responses], messages),
-        provenRule: messages && ruleOfFailedElection(messages, nodes.names.length),
+        provenRule: messages && ruleOfFailedElection(messages, nodes.names),
       },
     );
   },
