@@ -69,11 +69,11 @@ export const changes: CaseDefinitions = requiringFeatures(['membership'], {
     async run(harness) {
       await harness.electNodeAndCommit();
       for (const learners of [['n6'], []]) {
-        const { result: status } = await retryChangeMembers(harness, fiveVoters, learners);
+        const { result: status, timeout } = await retryChangeMembers(harness, fiveVoters, learners);
         if (status === unsupported) throw notApplicable('n1 does not support learners');
         if (status !== 200 || sentConfigurations(harness).at(-1)?.learners.length !== learners.length)
           throw advice(
-            harness.inaction,
+            timeout ?? harness.inaction,
             `a configuration with the learners [${learners.join()}]`,
             status === 200 ? 'n1 reported success, but sent none' : 'n1 did not commit one',
             { proves: status === 200 ? 'done-when-said' : undefined },

@@ -98,13 +98,9 @@ export const waitingClients: CaseDefinitions = {
     async run(harness) {
       await followLeader(harness, 'one');
       await harness.electNode();
-      const outcome = await harness.retryUntilServed(() => harness.client.read('x'));
-      if (!isServed(outcome))
-        throw advice(
-          harness.inaction,
-          'a 200 response to a read',
-          `n1 kept responding ${describeOutcome(outcome)}`,
-        );
+      const { result: outcome, timeout } = await harness.time.retry(() => harness.client.read('x'), isServed);
+      if (timeout !== undefined)
+        throw advice(timeout, 'a 200 response to a read', `n1 kept responding ${describeOutcome(outcome)}`);
     },
   },
   'slow-majority-keeps-leader': {

@@ -66,7 +66,10 @@ export class Origins {
   ofRpc(call: Call, response?: RpcResponse): CitedEvents {
     const isOutdated =
       !isPreVote(call) && Math.min(call.term, response?.term ?? Infinity) < this.#highestTerm.term;
-    const ofTerm = isOutdated ? this.ofTerm : undefined;
+    // A leader has raised the term itself, unless it has skipped its election.
+    const isUnelected =
+      response === undefined && showsLeader(call) && this.#node.firstRequestIn(call.term) === undefined;
+    const ofTerm = isOutdated || isUnelected ? this.ofTerm : undefined;
     if (isCampaign(call)) return [ofTerm, ...this.#ofVote(response)];
     // A leader may hand over only to a peer that has its whole log.
     if (response === undefined)

@@ -53,7 +53,7 @@ export interface Line extends LineContent {
   readonly isRoutine: boolean;
   /** The line whose entries this one overwrites. */
   readonly overwrites: Line | undefined;
-  /** For a request of the node: its copies to all peers, this one included. */
+  /** The line itself and, for a request of the node, its copies to the other peers. */
   readonly broadcast: readonly Line[];
   /** For a request: the line of its response. */
   reply?: Line;

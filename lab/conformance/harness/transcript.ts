@@ -142,7 +142,7 @@ export class Transcript {
     return this.#lines.filter(({ entry }) => entry.atMs <= this.endMs);
   }
 
-  /** Returns the copies so far of a request of the node. For any other line, the list is empty. */
+  /** Returns the copies so far of a request of the node. Any other line has none. */
   #broadcastOf({ atMs, from, to, kind, says }: TranscriptEntry): Line[] {
     if (from !== realNode || kind !== 'call') return [];
     const copies = this.#broadcasts.get(says) ?? [];
