@@ -8,7 +8,7 @@ import { skipLines } from '../results/report/skips.ts';
 import { removeLabFiles } from '../support/lab-files.ts';
 import { replaceFile } from '../support/replace-file.ts';
 import { screenOf } from './findings.ts';
-import { outcomeOf, reportedNotes, skippedChecks, type Finding } from './result.ts';
+import { outcomeOf, reportedNotes, skippedChecks } from './result.ts';
 import type { VerifyOutcome } from './run-stages.ts';
 import { failureLines, toJunit, type JunitFormat } from './stage-junit.ts';
 import { notTestedLines, shownBy, untestedSentence, verdictHeadline, verdictWord } from './stage-lines.ts';

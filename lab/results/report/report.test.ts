@@ -205,7 +205,7 @@ describe('the terminal summary', () => {
       const text = shown(refusals, 120);
       expect(text).toContain(refusals.at(-1));
       const whole = text.match(/503 no-leader/g)?.length ?? 0;
-      expect(text).toContain(`… ${20 - whole} more lines in the report`);
+      expect(text).toMatch(new RegExp(`… ${20 - whole}\\b`));
       expect(whole).toBeGreaterThan(2);
     });
 

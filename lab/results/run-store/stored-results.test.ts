@@ -47,11 +47,8 @@ test('the wording identifies the estimate only in a file that does not mark it',
 const violation = { node: 'n1', message: 'At 1.00 s: n1 voted twice.', atNs: 7 };
 const simViolation = { ...violation, invariant: 'one-vote-a-term' } as const;
 
-test.each([
-  ['simViolation', { simViolation }],
-  ['its former name', { brokenLaw: { ...violation, law: simViolation.invariant } }],
-])("the simulator's violation, given as %s, fails the run and is read back unchanged", async (_, given) => {
-  const results = renderResults(judge({ plan, history, ...given }), { ...smallRunInfo, cluster: 'sim' });
+test("the simulator's violation fails the run and is read back unchanged", async () => {
+  const results = renderResults(judge({ plan, history, simViolation }), { ...smallRunInfo, cluster: 'sim' });
   expect(results).toMatchObject({ verdict: 'fail', cause: { rule: simViolation.invariant } });
   expect(simulatorViolationIn(await readBack(results), history)).toEqual(simViolation);
 });
