@@ -19,7 +19,6 @@ const layers = [
   'stages',
   'conformance',
   'sim',
-  'legacy',
   'teach',
   'prepare',
   'testkit',
@@ -52,12 +51,12 @@ const sublayers = {
 };
 
 /** The parts that plug into the core. */
-const parts = '^lab/(conformance|sim|legacy|teach)/';
-const partIndexes = '^lab/(conformance|conformance/api|sim|legacy|teach)/index\\.ts$';
+const parts = '^lab/(conformance|sim|teach)/';
+const partIndexes = '^lab/(conformance|conformance/api|sim|teach)/index\\.ts$';
 const entryPoints = '^lab/(prepare|testkit|jest|cli)/';
 /** The commands and functions that exist only for a part, and so may import all of it. */
 const entryPointsOfParts = [
-  '^lab/cli/(former|handout)/',
+  '^lab/cli/handout/',
   '^lab/cli/(grade-command|grade-worker|new-command|playground-command|verify-rubric|verify-steps)\\.ts$',
   '^lab/cli/(list-cases|replay-reproducers|shrink|shrink-to-scenario|simulated-run)\\.ts$',
   '^lab/testkit/(replay-reproducer|run-conformance-tests)\\.ts$',
@@ -163,7 +162,7 @@ module.exports = {
         path: [
           '^lab/results/(run-store/run-into|report/write-reports)\\.ts$',
           '^lab/run/run\\.ts$',
-          '^lab/conformance/(api/examine|runner/test-node|reproducer/replay)\\.ts$',
+          '^lab/conformance/(api/(cluster-fixture|shared-cluster)|runner/node-fixture|reproducer/replay)\\.ts$',
           '^lab/teach/sim/(simulator/program-cases|program/simulate-program)\\.ts$',
           '^lab/(stages/testbed/real|sim/stages/virtual)-host\\.ts$',
           '^lab/hosts/choose-cluster\\.ts$',
@@ -202,8 +201,7 @@ module.exports = {
   ].map((rule) => ({ severity: 'error', ...rule })),
   options: {
     doNotFollow: { path: 'node_modules' },
-    // lab/cluster/docker has only the former path of a script.
-    exclude: { path: '(^|/)(dist|store|testdata)/|^lab/cluster/docker/' },
+    exclude: { path: '(^|/)(dist|store|testdata)/' },
     tsPreCompilationDeps: true,
     tsConfig: { fileName: 'tsconfig.json' },
     enhancedResolveOptions: {

@@ -78,10 +78,10 @@ export default tseslint.config(
   {
     files: ['lab/**/*.ts'],
     ignores: [
-      // The files that set `hasAdapter`, record it, and interpret it.
+      // The files that set `hasAdapter`, record it, and migrate it.
       'lab/hosts/supervisor/supervised-cluster.ts',
       'lab/run/run.ts',
-      'lab/formats/history/guarantees.ts',
+      'lab/formats/migrate/history.ts',
       // The files that word a remedy or a link about the adapter's file.
       'lab/check/{progress/stalls,properties/skips,properties/status/equal-hashes}.ts',
       'lab/conformance/api/{report-api,failure,run-check}.ts',

@@ -2,7 +2,7 @@ import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { recheckRun } from './testing/recheck-run.ts';
+import { recheckRun } from '../../cli/testdata/recheck-run.ts';
 
 const samples = join(import.meta.dirname, 'testdata');
 

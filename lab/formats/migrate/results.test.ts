@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { recordOfRun } from '../../prepare/recorded-node.ts';
 import { runOf } from '../../results/serve/stored-runs.ts';
-import { recheckRun } from './testing/recheck-run.ts';
+import { recheckRun } from '../../cli/testdata/recheck-run.ts';
 
 const runs = join(import.meta.dirname, 'testdata/7d7b012/runs');
 

@@ -19,7 +19,7 @@ import type { Results } from '../../../results/report/results.ts';
 import { verifyRecord } from '../../../results/run-store/stored-verify.ts';
 import { readProgress } from '../../../stages/progress.ts';
 import { waivedIn } from '../../../teach/tutorial/waivers.ts';
-import { recheckRun } from '../testing/recheck-run.ts';
+import { recheckRun } from '../../../cli/testdata/recheck-run.ts';
 
 const stored = join(import.meta.dirname, '../testdata');
 const first = join(stored, '7d7b012');

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
-import { storedInfo } from '../../../cli/report.ts';
-import { readHistory } from '../../history/read-history.ts';
-import { readStoredPlan } from '../../plan/read-plan-file.ts';
-import type { Results } from '../../../results/report/results.ts';
-import { checkRun } from '../../../stages/check-run.ts';
+import { storedInfo } from '../report.ts';
+import { readHistory } from '../../formats/history/read-history.ts';
+import { readStoredPlan } from '../../formats/plan/read-plan-file.ts';
+import type { Results } from '../../results/report/results.ts';
+import { checkRun } from '../../stages/check-run.ts';
 
 /** Checks a stored run as `raft-lab check` does, and writes the reports into its folder. */
 export async function recheckRun(folder: string): Promise<Results> {
