@@ -56,7 +56,7 @@ export async function showStages(
   reportBuilt();
   print(title);
   const verdict = await withProgress(built, groups, { ...context, onFailureFound: logFailure }, presentation);
-  const { exitCode, stages, screen, stopped } = verdict;
+  const { stages, screen, stopped } = verdict;
   const rerun = typeof presentation.rerun === 'string' ? presentation.rerun : presentation.rerun();
   const report: Row = ['report', join(context.out, verifyFile)];
   // What a single reported run has skipped says nothing about its stage. Like the properties of a search, it is in the report.
