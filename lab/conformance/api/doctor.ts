@@ -2,6 +2,6 @@
 export { checksIn, contractSections } from './catalogue.ts';
 export { nodesStart } from './checks/start.ts';
 export { features } from '../../formats/plan/features.ts';
-export { failureLines, failureOf, failureSchema, type StoredApiFailure } from './failure.ts';
+export { failureLines, failureOf, failureSchema } from './failure.ts';
 export type { CheckFinding } from './finding.ts';
 export { renderFinding, storedOutcome } from './render-findings.ts';

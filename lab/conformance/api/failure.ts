@@ -16,7 +16,7 @@ export const failureSchema = z.strictObject({
   /** The last output lines of a node that exited or failed to start. */
   output: z.array(z.string()).optional(),
 });
-export type StoredApiFailure = z.infer<typeof failureSchema>;
+type StoredApiFailure = z.infer<typeof failureSchema>;
 
 const outputLinesMax = 8;
 const outputLineLengthMax = 300;

@@ -59,7 +59,7 @@ test('every output for a student shows the calculation', () => {
 test('a checkpoint is one test, and needs its advice and its features', () => {
   const cases = ['one-vote', 'vote-given-again'].map((name) => failing(name, 'progress'));
   expect(losses(steps, { cases })).toEqual({ 'lab-1/score': 5 });
-  const hint = { ...passed('leader-without-majority-steps-down'), examined: { hints: 1 } };
+  const hint = untried('leader-without-majority-steps-down', 'earlier-failure');
   expect(losses(steps, { cases: [hint] })).toEqual({ 'lab-4/score': 5 });
   expect(losses(steps, { lacks: ['snapshot', 'joint'] })).toEqual({ 'lab-5/score': 20 });
 });
