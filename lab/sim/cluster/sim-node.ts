@@ -11,13 +11,12 @@ import type { Place } from './observations.ts';
 import { PeerCall, type Payload, type PeerMessage } from './peer-message.ts';
 import type { PeerNetwork } from './peer-network.ts';
 import { Killed, ProgramExit } from './program-exit.ts';
-import type { ClusterContext, Machine, SimProgram } from './sim-program.ts';
+import type { ClusterContext, Machine, NodeHandle, SimProgram } from './sim-program.ts';
 
-export class SimNode {
+export class SimNode implements NodeHandle {
   readonly id: NodeId;
   readonly context: ClusterContext;
   readonly machine: Machine;
-  /** With separate clocks: whether the goroutine that has reached this place stops until `endStalls`. */
   holds: ((place: Place) => boolean) | undefined;
   readonly #network: PeerNetwork;
   #state: ProcessState = 'down';

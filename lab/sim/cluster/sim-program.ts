@@ -6,10 +6,10 @@ import type { DiskFailure } from '../../formats/plan/plan.ts';
 import type { ExceededLimit, Print } from '../../formats/recording/program-run.ts';
 import type { ServiceApi } from '../../formats/recording/source-map.ts';
 import type { SimContext } from '../world/sim-context.ts';
+import type { ProcessState } from '../world/world-event.ts';
 import type { Usage } from './limits.ts';
 import type { NodeHost, NodeProcess } from './node-process.ts';
-import type { Observations } from './observations.ts';
-import type { SimNode } from './sim-node.ts';
+import type { Observations, Place } from './observations.ts';
 
 export const clusterToken = 'simulated';
 
@@ -37,6 +37,17 @@ export interface ClusterContext extends SimContext, NodeSettings {
  */
 export type Transport = 'connections' | 'calls';
 
+/** What a program sees of the node on which it is installed. */
+export interface NodeHandle {
+  readonly id: NodeId;
+  readonly context: ClusterContext;
+  readonly state: ProcessState;
+  /** With separate clocks: whether the goroutine that has reached this place stops until the scenario resumes it. */
+  readonly holds: ((place: Place) => boolean) | undefined;
+  start(): void;
+  end(): void;
+}
+
 /** The program that all nodes of one cluster run. The cluster offers the optional methods of `Cluster` that it has. */
 export interface SimProgram extends Pick<Cluster, 'timingSkipped' | 'damage' | 'orderInputs'> {
   readonly transport: Transport;
@@ -53,7 +64,7 @@ export interface SimProgram extends Pick<Cluster, 'timingSkipped' | 'damage' | '
   readonly hasGoroutines?: boolean;
   /** Set if the nodes are a key-value service. The extra node `clerks` then runs its clerks. */
   readonly api?: ServiceApi | undefined;
-  install(node: SimNode): Machine;
+  install(node: NodeHandle): Machine;
   /** Called once all nodes are installed. */
   begin?(): void;
   /** Called when the test runner heals all links, so that the rest of the run tests recovery. */

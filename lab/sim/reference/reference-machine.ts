@@ -3,8 +3,7 @@ import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import type { NodeId } from '../../formats/history/history.ts';
 import { messageOf } from '../../support/lab-error.ts';
 import type { NodeHost } from '../cluster/node-process.ts';
-import type { SimNode } from '../cluster/sim-node.ts';
-import type { Machine } from '../cluster/sim-program.ts';
+import type { Machine, NodeHandle } from '../cluster/sim-program.ts';
 import { randomFraction } from '../world/conditions.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
 import { ReferenceProcess, type RunningNode } from './reference-process.ts';
@@ -17,14 +16,14 @@ const msPerSecond = 1_000;
 
 export class ReferenceMachine implements Machine {
   readonly id: NodeId;
-  readonly node: SimNode;
+  readonly node: NodeHandle;
   readonly disk: SimDisk;
   readonly random: Random;
   readonly #world: World;
   readonly #lines: string[] = [];
   #process: ReferenceProcess | undefined;
 
-  constructor(node: SimNode, world: World) {
+  constructor(node: NodeHandle, world: World) {
     this.id = node.id;
     this.node = node;
     this.disk = new SimDisk(world, node.id);

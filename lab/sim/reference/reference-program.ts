@@ -7,8 +7,12 @@ import type { Clock, Cluster, DamageData } from '../../cluster/cluster.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { messageOf } from '../../support/lab-error.ts';
 import { SimCluster, type SimClusterOptions } from '../cluster/sim-cluster.ts';
-import type { SimNode } from '../cluster/sim-node.ts';
-import { clusterToken, type ClusterContext, type SimProgram } from '../cluster/sim-program.ts';
+import {
+  clusterToken,
+  type ClusterContext,
+  type NodeHandle,
+  type SimProgram,
+} from '../cluster/sim-program.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
 import { Churn } from './churn.ts';
 import { SimInvariants } from './invariants/sim-invariants.ts';
@@ -111,7 +115,7 @@ export class ReferenceProgram implements SimProgram {
     return this.#violation;
   }
 
-  install(node: SimNode): ReferenceMachine {
+  install(node: NodeHandle): ReferenceMachine {
     const machine = new ReferenceMachine(node, { ...this.#world, time: node.context.time });
     this.#machines.set(node.id, machine);
     return machine;

@@ -6,8 +6,7 @@ import type { SourceStack } from '../../../formats/recording/program-run.ts';
 import type { NodeHost, NodeProcess } from '../../../sim/cluster/node-process.ts';
 import { linePayload, type Payload } from '../../../sim/cluster/peer-message.ts';
 import { Killed } from '../../../sim/cluster/program-exit.ts';
-import type { SimNode } from '../../../sim/cluster/sim-node.ts';
-import type { ClusterContext, Machine } from '../../../sim/cluster/sim-program.ts';
+import type { ClusterContext, Machine, NodeHandle } from '../../../sim/cluster/sim-program.ts';
 import { MemoryDisk } from './memory-disk.ts';
 import { OutputCollector } from './node-output.ts';
 import { IncarnationRecorder } from './recorder.ts';
@@ -34,12 +33,12 @@ export class ProgramMachine implements Machine {
   readonly disk = new MemoryDisk();
   readonly output: OutputCollector;
   readonly recorder: IncarnationRecorder | undefined;
-  readonly #node: SimNode;
+  readonly #node: NodeHandle;
   readonly #createProcess: (host: ProgramHost) => NodeProcess;
   /** Set while a kill waits for an effect of the current incarnation. */
   #onEffect: (() => void) | undefined;
 
-  constructor(node: SimNode, createProcess: (host: ProgramHost) => NodeProcess) {
+  constructor(node: NodeHandle, createProcess: (host: ProgramHost) => NodeProcess) {
     const { id, context } = node;
     const nowNs = (): number => context.time.nowNs();
     this.#node = node;
