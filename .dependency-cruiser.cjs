@@ -44,9 +44,9 @@ const sublayers = {
   ],
   explain: ['diagram', 'story', 'marks'],
   results: ['report', 'run-store', 'serve'],
-  sim: ['world', 'reference', 'incarnation', 'clocked', 'simulator', 'counterexamples', 'campaign', 'stages'],
+  sim: ['world', 'cluster', 'reference', 'clocked', 'simulator', 'counterexamples', 'stages'],
   teach: ['raftgo', 'sources', 'sim', 'stages', 'tutorial', 'web', 'grade'],
-  'teach/sim': ['guest', 'go', 'program', 'simulator'],
+  'teach/sim': ['machine', 'guest', 'go', 'program', 'simulator'],
   'teach/web': ['runtime', 'playground', 'tutorial'],
 };
 

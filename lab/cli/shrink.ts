@@ -43,6 +43,7 @@ import * as z from 'zod';
 import { shrinkToScenario } from './shrink-to-scenario.ts';
 import { shrinkDefaults } from './reproducer-options.ts';
 import { signedRecord } from '../results/run-store/signed-record.ts';
+import { migrateCaseResults } from '../formats/migrate/results.ts';
 
 export interface ShrinkOptions extends NodeOptions {
   readonly out: string;
@@ -96,21 +97,22 @@ const suiteSchema = z.object({
       crash: z.object({ point: crashPointSchema }).optional(),
     }),
   ),
-  /** The unexpected failures, clearest first. Missing in the files of earlier releases. */
-  findings: z.array(z.object({ evidence: z.string(), others: z.array(z.string()) })).optional(),
-  /** The node that was tested. Missing in the files of earlier releases. */
+  /** The unexpected failures, clearest first. */
+  findings: z.array(z.object({ evidence: z.string(), others: z.array(z.string()) })),
+  /** The node that was tested. */
   node: nodeRecordSchema.optional(),
 });
 
 /** Turns a failed test case in the results of the conformance tests into a reproducer. */
 async function shrinkSuite(folder: string, options: ShrinkOptions): Promise<number> {
   const file = join(folder, suiteFile);
-  const suite = suiteSchema.safeParse(parseJson(await readText(file, 'the test results', suiteMebibytesMax)));
+  const text = await readText(file, 'the test results', suiteMebibytesMax);
+  const suite = suiteSchema.safeParse(migrateCaseResults(parseJson(text)));
   if (!suite.success) throw usage(`${file} is not a result file of the conformance tests.`);
   const { answers, findings } = suite.data;
   const allFailed = answers.filter(({ outcome, isAdvice }) => outcome === 'broken' && !isAdvice);
-  const names = findings?.flatMap(({ evidence, others }) => [evidence, ...others]);
-  const failed = names?.flatMap((name) => allFailed.filter((result) => result.name === name)) ?? allFailed;
+  const names = findings.flatMap(({ evidence, others }) => [evidence, ...others]);
+  const failed = names.flatMap((name) => allFailed.filter((result) => result.name === name));
   const [first] = failed;
   if (first === undefined) return report({ reason: 'not-failed' }, options);
   await openOutputFile(options.out, '--out', signatures.reproducer);

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { recordOfRun } from '../../prepare/recorded-node.ts';
 import { runOf } from '../../results/serve/stored-runs.ts';
+import { migrateCaseResults } from './results.ts';
 import { recheckRun } from '../../cli/testdata/recheck-run.ts';
 
 const runs = join(import.meta.dirname, 'testdata/7d7b012/runs');
@@ -25,4 +26,13 @@ test('a run of the command sim is repeated with replay, and keeps its mutant whe
   expect(before).toMatchObject({ node: { kind: 'reference', mutant: 'early-ack' } });
   expect((await recheckRun(copy.path)).replay).toMatch(/ replay \S+ --mutant early-ack$/);
   expect(await recordOfRun(copy.path)).toEqual(before);
+});
+
+test('failed test cases are findings of their own only in a file that has no findings', () => {
+  const answers = [
+    { name: 'a', outcome: 'kept' },
+    { name: 'b', outcome: 'broken' },
+  ];
+  expect(migrateCaseResults({ answers })).toEqual({ answers, findings: [{ evidence: 'b', others: [] }] });
+  expect(migrateCaseResults({ answers, findings: [] })).toEqual({ answers, findings: [] });
 });

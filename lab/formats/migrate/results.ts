@@ -1,4 +1,4 @@
-/** Gives the `results.json` of an earlier release the fields that today's readers expect. */
+/** Gives the result files of earlier releases the fields that today's readers expect. */
 import * as z from 'zod';
 import { replayCommand } from '../../support/lab-command.ts';
 import type { HistoryEvent } from '../history/history.ts';
@@ -94,4 +94,16 @@ export function simViolationInProperties<Invariant extends string>(
       };
   }
   return undefined;
+}
+
+const caseResultsSchema = z.looseObject({
+  answers: z.array(z.looseObject({ name: z.string(), outcome: z.string() })),
+});
+
+/** Before `rules.json` grouped the failures of test cases, each was a finding of its own. */
+export function migrateCaseResults(json: unknown): unknown {
+  const { data: stored } = caseResultsSchema.safeParse(json);
+  if (stored === undefined) return json;
+  const failed = stored.answers.filter(({ outcome }) => outcome === 'broken');
+  return { findings: failed.map(({ name }) => ({ evidence: name, others: [] })), ...stored };
 }

@@ -3,9 +3,7 @@ import { cp, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
-import { Readable } from 'node:stream';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { run as checkHistory } from '../../../../checker/cli/run.ts';
 import { adapterFor } from '../../../adapters/load-adapter.ts';
 import { raftLab } from '../../../cli/testdata/command-line.ts';
 import { readExpectedFailures } from '../../../prepare/read-expected-failures.ts';
@@ -71,13 +69,8 @@ test.each(entriesOf(...[first, second, withRounds, withScenarios].map((version) 
 /** Each history file is named after its model and its expected verdict: MODEL.VERDICT.edn. */
 test.each(entriesOf(join(first, 'histories')))('the history %s', async (_, file) => {
   const [model = '', verdict = ''] = basename(file).split('.');
-  const printed: string[] = [];
-  await checkHistory(['check', file, '--model', model], {
-    standardInput: Readable.from([]),
-    print: (text) => printed.push(text),
-    complain: (text) => printed.push(text),
-  });
-  expect(printed.join('').split('\n')[0]).toBe(verdict);
+  const { stdout } = await raftLab(['check', file, '--model', model], copy);
+  expect(stdout.split('\n')[0]).toBe(verdict);
 });
 
 test('a rubric may use the former names of contract sections', async () => {
