@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { nodeSpec } from '../cluster/node-spec.ts';
-import { nodesStart } from '../conformance/api/doctor.ts';
+import { nodesStart } from '../conformance/api/checks/start.ts';
 import { selectCases } from '../conformance/cases/all-cases.ts';
 import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
 import type { BuiltNode } from '../hosts/choose-cluster.ts';

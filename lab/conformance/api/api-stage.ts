@@ -3,7 +3,7 @@ import { guaranteesOfSpec, type NodeSpec } from '../../cluster/node-spec.ts';
 import { catalogue, checksOfSystems } from './catalogue.ts';
 import type { ApiCheck } from './check.ts';
 import { isNewFailure } from '../../stages/checks/check-kind.ts';
-import { reportChecks } from '../../stages/checks/conclude-checks.ts';
+import { reportChecks } from '../../stages/checks/report-checks.ts';
 import { encodingNotes } from './encoding-note.ts';
 import { apiFormat, ranApiChecks } from './report-api.ts';
 import { apiKind } from './shared-cluster.ts';
@@ -29,8 +29,8 @@ export async function apiStage(
   const beganMs = performance.now();
   const evidence = await runOnHost(testbed, context, { ...options, checks });
   const ms = performance.now() - beganMs;
-  const { findings, output } = evidence;
-  const failure = findings.find((result) => isNewFailure(apiKind, context.expected, result));
+  const { results, output } = evidence;
+  const failure = results.find((result) => isNewFailure(apiKind, context.expected, result));
   if (context.signal.aborted && failure === undefined) throw interrupted('before all API checks had run');
   const tests = selectingFlag(node.spec, checks);
   const files = testbed.isInMemory === true ? undefined : await import('./api-files.ts');
@@ -38,7 +38,7 @@ export async function apiStage(
     failure === undefined
       ? verifyCommand(testbed, tests, ...expectedFlag(context))
       : await files?.saveApiReproducer(node, context, tests);
-  const ran = ranApiChecks(findings, { ...options, output, replay, notes: encodingNotes(node.spec) });
+  const ran = ranApiChecks(results, { ...options, output, replay, notes: encodingNotes(node.spec) });
   const place = { stage: 'api', folder: `${context.out}/api`, format: apiFormat, ms };
   const stage = await reportChecks(testbed, context, { ...ran, selected: checks.length }, place);
   return { ...stage, recording: failure?.outcome === 'failed' ? failure.recording : undefined, evidence };

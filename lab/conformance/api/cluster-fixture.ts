@@ -18,10 +18,10 @@ import { apiLogFolder } from './api-files.ts';
 import type { ApiCheck } from './check.ts';
 import { nodesElectLeader } from './checks/start.ts';
 import type { ApiEvidence, ApiOptions } from './examination.ts';
-import type { CheckFinding, FailedCheck } from './finding.ts';
+import type { ApiResult, FailedCheck } from './api-result.ts';
 import { courseworkLeaderMs, defaultLimits } from './limits.ts';
 import { SkipError } from './mismatch.ts';
-import { skippedFinding } from './run-check.ts';
+import { untriedResult } from './run-check.ts';
 import { apiKind, SharedCluster } from './shared-cluster.ts';
 
 /** Makes a node use the RPCs of `docs/reference/rpc.md`, if it supports them. */
@@ -34,7 +34,7 @@ export async function runOnRealNodes(
 ): Promise<ApiEvidence> {
   const logDirectory = apiLogFolder(context);
   let features: ApiEvidence['features'] = [];
-  const fixture: Fixture<ApiCheck, CheckFinding> = async function* (_, signal) {
+  const fixture: Fixture<ApiCheck, ApiResult> = async function* (_, signal) {
     const checksChanges = options.checksChanges === true;
     let note = '';
     for (const extension of repeatSchedules['longer-limits']) {
@@ -77,14 +77,14 @@ export async function runOnRealNodes(
       return;
     }
   };
-  const findings = await runChecks(apiKind, options.checks, fixture, {
+  const results = await runChecks(apiKind, options.checks, fixture, {
     ...context,
     onResult({ outcome }) {
       if (outcome === 'passed') options.onStarted?.();
     },
   });
   // The files are complete only after the cluster was disposed of.
-  return { findings, features, output: await readLogs(logDirectory) };
+  return { results, features, output: await readLogs(logDirectory) };
 }
 
 interface BatchOptions extends ApiOptions {
@@ -96,7 +96,7 @@ interface BatchOptions extends ApiOptions {
 }
 
 /** All checks on one real cluster. The batch tells the faults of the machine from those of the nodes. */
-class ClusterBatch implements Batch<ApiCheck, CheckFinding> {
+class ClusterBatch implements Batch<ApiCheck, ApiResult> {
   readonly isSequence = true;
   readonly checks: readonly ApiCheck[];
   readonly note: string;
@@ -128,7 +128,7 @@ class ClusterBatch implements Batch<ApiCheck, CheckFinding> {
     cluster.onClientStall?.(({ message }) => (this.#clientStall ??= new LabError('environment', message)));
   }
 
-  async run(check: ApiCheck): Promise<CheckFinding | undefined> {
+  async run(check: ApiCheck): Promise<ApiResult | undefined> {
     if (this.spoiled !== undefined) return overloaded(check, this.spoiled);
     const result = await this.shared.run(check).catch((error: unknown) => rethrow(this.#cluster, error));
     this.#failed.signal.throwIfAborted();
@@ -142,20 +142,20 @@ class ClusterBatch implements Batch<ApiCheck, CheckFinding> {
   }
 
   /** A shortage or a late client program explains a missing response, but no wrong one. */
-  #requireNoShortage(result: CheckFinding): void {
+  #requireNoShortage(result: ApiResult): void {
     if (result.outcome !== 'failed' || hasWrongResponse(result) || result.hasExited === true) return;
     const excuse = this.#cluster.shortages?.explain(`the API check ${result.name}.`) ?? this.#clientStall;
     if (excuse !== undefined) throw excuse;
   }
 
   /** With an adapter, its check has timed the formation. */
-  #noteFormation({ name, outcome }: CheckFinding): void {
+  #noteFormation({ name, outcome }: ApiResult): void {
     if (this.#node.spec.adapter !== undefined || name !== nodesElectLeader.name || outcome !== 'passed')
       return;
     setupRecordOf(this.#node).formationMs = performance.now() - this.#beganMs;
   }
 
-  #isSpoiled(result: CheckFinding): boolean {
+  #isSpoiled(result: ApiResult): boolean {
     const load = this.#options.meter.lap();
     // A store may take its time, for example to shut down. Longer limits would not give such a check evidence.
     const isStoresOwn =
@@ -174,15 +174,15 @@ function rethrow({ shortages }: Cluster, error: unknown): never {
   throw shortages?.explain(error) ?? error;
 }
 
-function overloaded(check: ApiCheck, late: string): CheckFinding {
-  return skippedFinding(
+function overloaded(check: ApiCheck, late: string): ApiResult {
+  return untriedResult(
     check,
     new SkipError('overload', describeOverload(`the API check ${late} ran out of time`)),
   );
 }
 
 /** A failure leaves the nodes intact only if it is a wrong response. The user must have accepted it, or no later stage runs. */
-function leavesNodesIntact(result: CheckFinding, { expected }: StageContext): boolean {
+function leavesNodesIntact(result: ApiResult, { expected }: StageContext): boolean {
   if (result.outcome === 'skipped') return result.cause !== 'earlier-failure';
   if (result.outcome !== 'failed') return result.outcome === 'passed';
   return isAccepted(apiKind, expected, result) && hasWrongResponse(result) && result.hasExited !== true;
@@ -200,7 +200,7 @@ const serverError = 500;
  * time limit, or if the node's last response was "no leader" or "outcome unknown". Any other wrong response
  * that came in time would be wrong on a fast machine too.
  */
-function mayBeTimeout(result: CheckFinding, hasReachedLimit: boolean): boolean {
+function mayBeTimeout(result: ApiResult, hasReachedLimit: boolean): boolean {
   if (result.outcome !== 'failed') return result.outcome === 'skipped' && hasReachedLimit;
   if (result.hasExited === true || result.wasAsleep === true || result.isDecided === true) return false;
   const last = result.exchanges.at(-1)?.outcome;

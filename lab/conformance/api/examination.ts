@@ -3,7 +3,7 @@ import type { NodeLogs } from '../../formats/history/free-form-lines.ts';
 import type { Feature } from '../../formats/plan/features.ts';
 import type { NodeOutput } from '../../results/report/node-output.ts';
 import type { ApiCheck } from './check.ts';
-import type { CheckFinding } from './finding.ts';
+import type { ApiResult } from './api-result.ts';
 
 export interface ApiOptions {
   readonly checks: readonly ApiCheck[];
@@ -16,7 +16,7 @@ export interface ApiOptions {
 }
 
 export interface ApiEvidence {
-  readonly findings: readonly CheckFinding[];
+  readonly results: readonly ApiResult[];
   /** The features that all nodes list in their status. */
   readonly features: readonly Feature[];
   /** What the nodes printed. */

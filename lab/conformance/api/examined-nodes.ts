@@ -10,7 +10,7 @@ import { describeStartCrash } from './describe-crash.ts';
 import { write, type ApiRequest } from './requests.ts';
 import { exchange, exchangeWithStore, jsonObjectOf, responseOf, type Exchange } from './exchange.ts';
 import { isMaybe, problemTypeOf, type ResponseExpectation } from './expectations.ts';
-import type { DoctorLimits } from './limits.ts';
+import type { ApiLimits } from './limits.ts';
 import { settledLocalRead } from './local-read.ts';
 import { Mismatch, SkipError } from './mismatch.ts';
 import { Records } from './records.ts';
@@ -26,7 +26,7 @@ export type StartOutcome = 'up' | NodeStartError;
 export class ExaminedNodes {
   readonly cluster: Cluster;
   readonly guarantees: Guarantees;
-  readonly limits: DoctorLimits;
+  readonly limits: ApiLimits;
   readonly names: readonly NodeId[];
   /** How long to wait for a leader. */
   leaderMs: number;
@@ -42,7 +42,7 @@ export class ExaminedNodes {
   #keysUsed = 0;
 
   /** @param signal once it has aborted, every request, start and poll rejects */
-  constructor(cluster: Cluster, limits: DoctorLimits, signal?: AbortSignal, names = cluster.nodes) {
+  constructor(cluster: Cluster, limits: ApiLimits, signal?: AbortSignal, names = cluster.nodes) {
     this.#signal = signal;
     this.cluster = cluster;
     this.guarantees = guaranteesOf(cluster);

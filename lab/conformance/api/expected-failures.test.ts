@@ -2,7 +2,7 @@ import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import type { CheckFinding } from './finding.ts';
+import type { ApiResult } from './api-result.ts';
 import { readExpectedFailures } from '../../prepare/read-expected-failures.ts';
 import { updateExpectedFailures } from '../../prepare/update-expected-failures.ts';
 import type { Examined } from '../../support/check-outcome.ts';
@@ -23,9 +23,9 @@ const failed = {
 
 test('an update lists a failed API check, which then excuses only that failure until it passes', async () => {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-api-'));
-  const exitCodeFor = async (finding: CheckFinding, isUpdating = false): Promise<number> => {
+  const exitCodeFor = async (check: ApiResult, isUpdating = false): Promise<number> => {
     const expected = await readExpectedFailures(join(folder.path, 'known.yaml'), isUpdating);
-    const result = concludedApi([finding], expected);
+    const result = concludedApi([check], expected);
     if (isUpdating && result.comparison) await updateExpectedFailures(result.comparison);
     return exitCodeOf(result);
   };

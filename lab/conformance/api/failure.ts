@@ -5,7 +5,7 @@
 import * as z from 'zod';
 import { redact } from '../../support/secrets.ts';
 import { describeOutcome, forReport, type Exchange } from './exchange.ts';
-import type { FailedCheck } from './finding.ts';
+import type { FailedCheck } from './api-result.ts';
 
 export const failureSchema = z.strictObject({
   link: z.string(),

@@ -29,4 +29,4 @@ export const storeChecksMs = 300_000;
 /** A student's unfinished node should fail soon if it elects no leader. The rubrics' plans have the same limit. */
 export const courseworkLeaderMs = 5_000;
 
-export type DoctorLimits = Readonly<typeof defaultLimits>;
+export type ApiLimits = Readonly<typeof defaultLimits>;

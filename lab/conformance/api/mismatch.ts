@@ -1,7 +1,7 @@
 import type { SkipCause } from '../../check/check-result.ts';
 import type { Exchange } from './exchange.ts';
 import { messageOf } from '../../support/lab-error.ts';
-import type { FailedCheck } from './finding.ts';
+import type { FailedCheck } from './api-result.ts';
 
 /** Thrown by a check when a node violates the contract. */
 export class Mismatch extends Error {

@@ -3,8 +3,8 @@ import { expectGolden } from '../../support/testing/golden.ts';
 import { checksPage } from '../../stages/checks/checks-page.ts';
 import { examinedOf } from '../testdata/examined.ts';
 import type { Exchange } from './exchange.ts';
-import type { CheckFinding } from './finding.ts';
-import { renderFinding } from './render-findings.ts';
+import type { ApiResult } from './api-result.ts';
+import { renderResult } from './journal-text.ts';
 import { apiFormat } from './report-api.ts';
 import { concludedApi, exitCodeOfApi, jsonOf, terminalOf } from '../testdata/concluded.ts';
 
@@ -21,8 +21,8 @@ const exchange: Exchange = {
   outcome: { kind: 'none', code: 'timeout', message: 'timed out' },
 };
 const examined = examinedOf({ responses: 1 });
-const passed: CheckFinding = { ...checkInfo, name: 'one', outcome: 'passed', examined };
-const skipped: CheckFinding = {
+const passed: ApiResult = { ...checkInfo, name: 'one', outcome: 'passed', examined };
+const skipped: ApiResult = {
   ...checkInfo,
   name: 'two',
   outcome: 'skipped',
@@ -30,13 +30,13 @@ const skipped: CheckFinding = {
   reason: 'not listed',
   remedy: 'List it.',
 };
-const labFailed: CheckFinding = {
+const labFailed: ApiResult = {
   ...skipped,
   outcome: 'inconclusive',
   cause: 'lab',
   reason: 'error in the lab: no disk',
 };
-const failed: CheckFinding = {
+const failed: ApiResult = {
   ...checkInfo,
   name: 'three',
   outcome: 'failed',
@@ -49,18 +49,18 @@ const failed: CheckFinding = {
   output: `first line\n${'line\n'.repeat(30)}panic: index out of range\n`,
 };
 
-const blocked: CheckFinding = { ...skipped, cause: 'earlier-failure' };
+const blocked: ApiResult = { ...skipped, cause: 'earlier-failure' };
 
-describe('findings as text', () => {
+describe('results as text', () => {
   test('match the golden file', () => {
     const stages = [[skipped], [blocked], [labFailed], [skipped, failed, { ...failed, name: 'four' }]];
     const screens = stages.map((rest) => terminalOf(concludedApi([passed, ...rest])));
-    const lines = [...[passed, skipped, failed].map(renderFinding), ...screens, ''];
+    const lines = [...[passed, skipped, failed].map(renderResult), ...screens, ''];
     expectGolden(lines.join('\n'), new URL('testdata/findings.txt', import.meta.url));
   });
 
   test('omit the token, and show only the end of the output', () => {
-    const text = renderFinding(failed);
+    const text = renderResult(failed);
     expect(text).toContain('panic');
     expect(text).not.toContain('first line');
     expect(text).not.toContain('secret');

@@ -14,7 +14,7 @@ import type { ReportedCheck, ReportFormat } from '../../stages/checks/reported-c
 import { redact } from '../../support/secrets.ts';
 import { nodesElectLeader } from './checks/start.ts';
 import { failureOf } from './failure.ts';
-import type { CheckFinding, FailedCheck } from './finding.ts';
+import type { ApiResult, FailedCheck } from './api-result.ts';
 import { apiKind } from './shared-cluster.ts';
 
 export const apiFormat: ReportFormat = {
@@ -34,12 +34,12 @@ interface ApiReportOptions {
 }
 
 export function ranApiChecks(
-  results: readonly CheckFinding[],
+  results: readonly ApiResult[],
   { output = { logs: new Map() }, ...rest }: ApiReportOptions = {},
-): RanChecks<CheckFinding> {
+): RanChecks<ApiResult> {
   const hasFailure = results.some(({ outcome }) => outcome === 'failed');
   const undecided = withNodeOutput({ headline: '', replay: rest.replay, links: [] }, output);
-  const describe = (result: CheckFinding): ReportedCheck => {
+  const describe = (result: ApiResult): ReportedCheck => {
     const { link: source } = result;
     const about = { source, section: { name: source.replace(/.*#/, ''), cites: '' } };
     if (result.outcome === 'failed') return { ...result, ...about, ...explain(result, { ...rest, output }) };

@@ -1,4 +1,4 @@
-/** Runs one check, and converts its outcome into a finding. */
+/** Runs one check, and converts its outcome into a result. */
 import { concludeCheck } from '../../check/check-result.ts';
 import { unsupportedDesignIn } from '../../cluster/unsupported-design.ts';
 import { nothingToFix } from '../../support/check-outcome.ts';
@@ -6,7 +6,7 @@ import { describeCrash } from './describe-crash.ts';
 import type { ApiCheck, ExaminedCounts } from './check.ts';
 import { featuresIn, isFromAdapter, jsonObjectOf, type Exchange } from './exchange.ts';
 import { isUnknown, problemTypeOf } from './expectations.ts';
-import type { CheckFinding, FailedCheck, UntriedCheck } from './finding.ts';
+import type { ApiResult, FailedCheck, UntriedCheck } from './api-result.ts';
 import { Mismatch, SkipError } from './mismatch.ts';
 import type { ExaminedNodes } from './examined-nodes.ts';
 import { wordedForStores } from './store-wording.ts';
@@ -20,29 +20,29 @@ import { ruleOfStalledExchange } from './stalled-write.ts';
 const exitNoticeMs = 1_000;
 
 /** Runs a check. The check also fails if a node exits or stops responding while it runs. */
-export async function runCheck(nodes: ExaminedNodes, check: ApiCheck): Promise<CheckFinding> {
-  const finding = await checkAndWatchNodes(
+export async function runCheck(nodes: ExaminedNodes, check: ApiCheck): Promise<ApiResult> {
+  const result = await checkAndWatchNodes(
     nodes,
     nodes.guarantees.usesLabProtocols ? check : wordedForStores(check),
   );
-  if (nodes.cluster.hasAdapter === true) return referringToAdapter(finding);
-  const design = finding.outcome === 'failed' ? unsupportedDesignIn(finding.output ?? '') : undefined;
-  if (design === undefined) return finding;
-  return { ...skippedFinding(check, new SkipError('unmapped', design.message)), remedy: design.remedy };
+  if (nodes.cluster.hasAdapter === true) return referringToAdapter(result);
+  const design = result.outcome === 'failed' ? unsupportedDesignIn(result.output ?? '') : undefined;
+  if (design === undefined) return result;
+  return { ...untriedResult(check, new SkipError('unmapped', design.message)), remedy: design.remedy };
 }
 
 /** Sends the reader to the manual of adapters instead of the contract. */
-function referringToAdapter(finding: CheckFinding): CheckFinding {
-  if (finding.outcome === 'failed') return { ...finding, hasAdapter: true };
-  if (finding.outcome === 'skipped' && [remedies.feature, remedies.unreported].includes(finding.remedy))
-    return { ...finding, remedy: 'That is optional (docs/reference/yaml-adapter.md).' };
-  return finding;
+function referringToAdapter(result: ApiResult): ApiResult {
+  if (result.outcome === 'failed') return { ...result, hasAdapter: true };
+  if (result.outcome === 'skipped' && [remedies.feature, remedies.unreported].includes(result.remedy))
+    return { ...result, remedy: 'That is optional (docs/reference/yaml-adapter.md).' };
+  return result;
 }
 
-async function checkAndWatchNodes(nodes: ExaminedNodes, check: ApiCheck): Promise<CheckFinding> {
+async function checkAndWatchNodes(nodes: ExaminedNodes, check: ApiCheck): Promise<ApiResult> {
   const { records } = nodes;
-  const finding = await attemptCheck(nodes, check);
-  if (finding.outcome === 'inconclusive' && records.newExit === undefined) return finding;
+  const result = await attemptCheck(nodes, check);
+  if (result.outcome === 'inconclusive' && records.newExit === undefined) return result;
   // A node counts as unresponsive only if it misses two polls, because an overloaded machine can delay a
   // response.
   const [unresponsive] = await nodes.unresponsive(await nodes.unresponsive());
@@ -53,22 +53,22 @@ async function checkAndWatchNodes(nodes: ExaminedNodes, check: ApiCheck): Promis
   if (exit !== undefined) {
     const how = exit.signal === null ? `with code ${exit.code}` : `on signal ${exit.signal}`;
     return {
-      ...nodeFailure(check, finding, nodes, `${exit.node} exited ${how}`, exit.output),
+      ...nodeFailure(check, result, nodes, `${exit.node} exited ${how}`, exit.output),
       summary: describeCrash(exit.node, exit.output) ?? `${exit.node} exited ${how} during this check`,
       hasExited: true,
     };
   }
-  if (unresponsive === undefined) return withMalformedMessage(finding, nodes);
+  if (unresponsive === undefined) return withMalformedMessage(result, nodes);
   const output = await nodes.cluster.output(unresponsive);
   const event = `${unresponsive} stopped responding${nodes.guarantees.usesLabProtocols ? ' to GET /status' : ''}`;
-  return nodeFailure(check, finding, nodes, event, output);
+  return nodeFailure(check, result, nodes, event, output);
 }
 
 /** A malformed message fails no check by itself, because a node may have RPCs of its own. */
-function withMalformedMessage(finding: CheckFinding, { cluster }: ExaminedNodes): CheckFinding {
+function withMalformedMessage(result: ApiResult, { cluster }: ExaminedNodes): ApiResult {
   const malformed = cluster.peerTraffic?.().malformed;
-  if (finding.outcome !== 'failed' || finding.output !== undefined || malformed === undefined) return finding;
-  return { ...finding, provenRule: undefined, summary: `${malformed}; ${finding.summary ?? finding.seen}` };
+  if (result.outcome !== 'failed' || result.output !== undefined || malformed === undefined) return result;
+  return { ...result, provenRule: undefined, summary: `${malformed}; ${result.summary ?? result.seen}` };
 }
 
 const remedies: Readonly<Record<SkipError['skipCause'], string>> = {
@@ -82,7 +82,7 @@ const remedies: Readonly<Record<SkipError['skipCause'], string>> = {
   overload: 'This is not a problem with the node.',
 };
 
-export function skippedFinding(
+export function untriedResult(
   check: ApiCheck,
   { skipCause: cause, message, remedy }: SkipError,
 ): UntriedCheck {
@@ -104,12 +104,12 @@ async function attemptCheck(
   check: ApiCheck,
   tries = 1,
   since = nodes.cluster.peerTraffic?.().messages.length,
-): Promise<CheckFinding> {
+): Promise<ApiResult> {
   const { feature } = check;
   nodes.records.beginCheck();
   try {
     if (feature !== undefined && !featuresIn(await nodes.statuses()).includes(feature)) {
-      return skippedFinding(
+      return untriedResult(
         check,
         new SkipError(
           'feature',
@@ -125,11 +125,11 @@ async function attemptCheck(
     const ifNothing = { reason: skipReason, remedy: remedies['no-evidence'] };
     return { ...checkInfo(check), ...concludeCheck(check.name, counts, ifNothing) };
   } catch (error) {
-    if (!(error instanceof Mismatch)) return skippedFinding(check, SkipError.from(error));
+    if (!(error instanceof Mismatch)) return untriedResult(check, SkipError.from(error));
     const last = error.exchanges.at(-1);
     const type = last && problemTypeOf(last);
     if (last !== undefined && type === 'method-not-allowed' && isFromAdapter(last))
-      return skippedFinding(
+      return untriedResult(
         check,
         new SkipError('no-evidence', 'the adapter does not support this operation'),
       );
@@ -185,17 +185,17 @@ async function withinLimit(nodes: ExaminedNodes, check: ApiCheck): Promise<Exami
  */
 function nodeFailure(
   check: ApiCheck,
-  finding: CheckFinding,
+  result: ApiResult,
   nodes: ExaminedNodes,
   event: string,
   output: string,
 ): FailedCheck {
   const hint = 'A node must not crash or hang, whatever a client or a peer sends.';
   const seen = `${event} during this check`;
-  if (finding.outcome === 'failed')
+  if (result.outcome === 'failed')
     return {
-      ...finding,
-      seen: `${seen}; also, ${finding.seen}`,
+      ...result,
+      seen: `${seen}; also, ${result.seen}`,
       summary: seen,
       hint,
       output,

@@ -8,15 +8,15 @@ import type { ApiCheck } from './check.ts';
 import { connectionChecks } from './checks/connections.ts';
 import { followerChecks } from './checks/followers.ts';
 import { runOnCluster } from './shared-cluster.ts';
-import { isUntried, type CheckFinding } from './finding.ts';
+import { isUntried, type ApiResult } from './api-result.ts';
 import { plantedFaults, problem, refusing } from './testdata/faults.ts';
 import { FaultyCluster } from './testdata/faulty-cluster.ts';
 import { allowedVariants } from './testdata/allowed-variants.ts';
 import { raftGuarantees } from '../../formats/history/guarantees.ts';
 import { concludedApi, exitCodeOfApi } from '../testdata/concluded.ts';
 
-async function findingsOf(...args: Parameters<typeof runOnCluster>): Promise<readonly CheckFinding[]> {
-  return (await runOnCluster(...args)).findings;
+async function resultsOf(...args: Parameters<typeof runOnCluster>): Promise<readonly ApiResult[]> {
+  return (await runOnCluster(...args)).results;
 }
 
 /**
@@ -25,19 +25,19 @@ async function findingsOf(...args: Parameters<typeof runOnCluster>): Promise<rea
  * writes to the leader instead.
  */
 const notApplicable = [...connectionChecks.map(({ name }) => name), 'refusal-names-the-leader'];
-const isApplicable = ({ name }: CheckFinding): boolean => !notApplicable.includes(name);
-const passedIn = (findings: readonly CheckFinding[]): string[] =>
-  findings.flatMap(({ outcome, name }) => (outcome === 'passed' ? name : []));
+const isApplicable = ({ name }: ApiResult): boolean => !notApplicable.includes(name);
+const passedIn = (results: readonly ApiResult[]): string[] =>
+  results.flatMap(({ outcome, name }) => (outcome === 'passed' ? name : []));
 
 describe('the API checks pass a node that', () => {
   test.each(Object.entries({ 'is the reference node': {}, ...allowedVariants }))(
     '%s',
     async (_name, variant) => {
       await using cluster = new FaultyCluster(variant);
-      const findings = await findingsOf(cluster);
-      expect(findings.filter(isApplicable).filter(({ outcome }) => outcome !== 'passed')).toEqual([]);
-      expect(findings.map(({ name }) => name)).toEqual(catalogue.map(({ name }) => name));
-      expect(exitCodeOfApi(findings)).toBe(0);
+      const results = await resultsOf(cluster);
+      expect(results.filter(isApplicable).filter(({ outcome }) => outcome !== 'passed')).toEqual([]);
+      expect(results.map(({ name }) => name)).toEqual(catalogue.map(({ name }) => name));
+      expect(exitCodeOfApi(results)).toBe(0);
     },
   );
 });
@@ -45,7 +45,7 @@ describe('the API checks pass a node that', () => {
 test('a lost write is shown with the kill and the restart between its requests', async () => {
   await using cluster = new FaultyCluster({ mutant: 'forgets-log' });
   const checks = catalogue.filter(({ name }) => name === 'kill-keeps-data');
-  const events = concludedApi(await findingsOf(cluster, { checks })).screen?.steps?.map(({ text }) => text);
+  const events = concludedApi(await resultsOf(cluster, { checks })).screen?.steps?.map(({ text }) => text);
   expect(events?.join('\n')).toMatch(/PUT[^]*kills n1, n2, n3[^]*restarts n1, n2, n3[^]*GET \/registers/);
 });
 
@@ -69,8 +69,8 @@ describe('connection checks, when connections are', () => {
     // Virtual time keeps advancing while the real server responds, so the timeouts must be long.
     const limits = { callMs: 60_000, checkMs: Infinity };
     await using cluster = new FaultyCluster({ origin: `http://127.0.0.1:${port}` });
-    const findings = await findingsOf(cluster, { checks: connectionChecks, limits });
-    expect(findings.filter(({ outcome }) => outcome !== 'passed').map(({ name }) => name)).toEqual(fails);
+    const results = await resultsOf(cluster, { checks: connectionChecks, limits });
+    expect(results.filter(({ outcome }) => outcome !== 'passed').map(({ name }) => name)).toEqual(fails);
   });
 });
 
@@ -79,12 +79,12 @@ describe('planted faults', () => {
     'detects a node that %s',
     async (_name, { fails, hint, ...fault }) => {
       await using cluster = new FaultyCluster(fault);
-      const findings = await findingsOf(cluster);
-      const failed = findings.filter((finding) => finding.outcome === 'failed');
+      const results = await resultsOf(cluster);
+      const failed = results.filter((result) => result.outcome === 'failed');
       expect(failed.map(({ name }) => name)).toEqual(fails);
-      if (hint !== undefined) expect(failed.map((finding) => finding.hint)).toEqual(fails.map(() => hint));
-      expect(findings.map(({ name }) => name)).toEqual(catalogue.map(({ name }) => name));
-      expect(exitCodeOfApi(findings)).toBe(1);
+      if (hint !== undefined) expect(failed.map((result) => result.hint)).toEqual(fails.map(() => hint));
+      expect(results.map(({ name }) => name)).toEqual(catalogue.map(({ name }) => name));
+      expect(exitCodeOfApi(results)).toBe(1);
     },
   );
 
@@ -102,7 +102,7 @@ describe('no check passes without evidence:', () => {
     await using cluster = new FaultyCluster({
       start: (node) => new NodeStartError(node, 'exited', 'n1 exited', ''),
     });
-    expect(passedIn(await findingsOf(cluster))).toEqual([]);
+    expect(passedIn(await resultsOf(cluster))).toEqual([]);
   });
 
   test('a node that serves only /status passes no register or error check', async () => {
@@ -110,7 +110,7 @@ describe('no check passes without evidence:', () => {
       reply: (request, forward) =>
         request.path === '/status' ? forward() : { status: 500, headers: {}, body: '' },
     });
-    expect(passedIn(await findingsOf(cluster)).filter((name) => !name.includes('status'))).toEqual([
+    expect(passedIn(await resultsOf(cluster)).filter((name) => !name.includes('status'))).toEqual([
       ...['starts', 'one-leader', 'sigterm-ends-it', 'calls-are-answered', 'content-type-of-answers'],
     ]);
   });
@@ -122,8 +122,8 @@ describe('no check passes without evidence:', () => {
           ? forward()
           : problem('maybe', 'unknown outcome'),
     });
-    const findings = await findingsOf(cluster, { checks: followerChecks });
-    expect(findings).toMatchObject(
+    const results = await resultsOf(cluster, { checks: followerChecks });
+    expect(results).toMatchObject(
       followerChecks.map(() => ({ cause: 'no-evidence', remedy: expect.any(String) })),
     );
   });
@@ -131,13 +131,13 @@ describe('no check passes without evidence:', () => {
   test('the leader name is checked only if a follower responds with not-leader', async () => {
     const checks = followerChecks.filter(({ name }) => name === 'refusal-names-the-leader');
     await using forwards = new FaultyCluster();
-    expect(await findingsOf(forwards, { checks })).toMatchObject([
+    expect(await resultsOf(forwards, { checks })).toMatchObject([
       { outcome: 'skipped', cause: 'no-evidence' },
     ]);
     await using refuses = new FaultyCluster({
       reply: refusing((_, leader) => problem('not-leader', '', { leader })),
     });
-    expect(await findingsOf(refuses, { checks })).toMatchObject([
+    expect(await resultsOf(refuses, { checks })).toMatchObject([
       { outcome: 'passed', examined: { refusals: 2 } },
     ]);
   });
@@ -148,34 +148,34 @@ describe('an examination', () => {
     await using cluster = new FaultyCluster();
     const message = 'the Docker engine is unreachable';
     cluster.stop = () => Promise.reject(new Error(message));
-    const findings = await findingsOf(cluster);
-    const skipped = findings.filter(isApplicable).filter(isUntried);
+    const results = await resultsOf(cluster);
+    const skipped = results.filter(isApplicable).filter(isUntried);
     expect(skipped).toMatchObject([
       { name: 'sigterm-ends-it', cause: 'lab', reason: expect.stringContaining(message) },
       { name: 'restart-keeps-data', cause: 'lab' },
     ]);
-    expect(exitCodeOfApi(findings)).toBe(4);
+    expect(exitCodeOfApi(results)).toBe(4);
   });
 
   test('throws if the lab cannot start the nodes', async () => {
     await using cluster = new FaultyCluster();
     const error = new Error('no port is free');
     cluster.start = () => Promise.reject(error);
-    await expect(findingsOf(cluster)).rejects.toBe(error);
+    await expect(resultsOf(cluster)).rejects.toBe(error);
   });
 
   test('stops early if requests keep timing out', async () => {
     await using cluster: FaultyCluster = new FaultyCluster({
       reply: (request, forward) => (request.path === '/status' ? forward() : cluster.silence(request)),
     });
-    const findings = await findingsOf(cluster);
-    const skipped = findings.filter(isUntried);
+    const results = await resultsOf(cluster);
+    const skipped = results.filter(isUntried);
     expect(skipped.findLast(({ cause }) => cause !== 'no-evidence')).toMatchObject({
       cause: 'earlier-failure',
       // The reason must state how many requests timed out (twenty-odd), and the timeout (5 s).
       reason: expect.stringMatching(/^2\d\b.*\b5 s\b/),
     });
-    expect(exitCodeOfApi(findings)).toBe(1);
+    expect(exitCodeOfApi(results)).toBe(1);
     expect(cluster.clock.nowNs() / 1e9).toBeLessThan(180);
   });
 
@@ -188,9 +188,9 @@ describe('an examination', () => {
         return { ...response, body: JSON.stringify({ id, role, term, leader, features: [] }) };
       },
     });
-    const findings = await findingsOf(cluster);
-    expect(findings.filter(({ outcome }) => outcome === 'failed')).toEqual([]);
-    const skipped = findings.filter(isApplicable).filter(isUntried);
+    const results = await resultsOf(cluster);
+    expect(results.filter(({ outcome }) => outcome === 'failed')).toEqual([]);
+    const skipped = results.filter(isApplicable).filter(isUntried);
     expect(new Set(skipped.map(({ cause }) => cause))).toEqual(new Set(['feature', 'unreported']));
     expect(skipped.map(({ name }) => name)).toEqual(
       [
@@ -200,17 +200,17 @@ describe('an examination', () => {
         ...catalogue.filter(({ feature }) => feature !== undefined).map(({ name }) => name),
       ].sort(byCatalogue),
     );
-    expect(exitCodeOfApi(findings)).toBe(0);
+    expect(exitCodeOfApi(results)).toBe(0);
   });
 
   test('can be interrupted', async () => {
     await using cluster = new FaultyCluster();
     const interrupt = new AbortController();
-    const onResult = ({ name }: CheckFinding): void => {
+    const onResult = ({ name }: ApiResult): void => {
       if (name === catalogue[2]?.name) interrupt.abort();
     };
-    const findings = await findingsOf(cluster, { signal: interrupt.signal, onResult });
-    expect(findings.map(({ outcome }) => outcome)).toEqual(['passed', 'passed', 'passed']);
+    const results = await resultsOf(cluster, { signal: interrupt.signal, onResult });
+    expect(results.map(({ outcome }) => outcome)).toEqual(['passed', 'passed', 'passed']);
   });
 
   test('an interrupt ends the running check, and does not blame the killed nodes', async () => {
@@ -231,7 +231,7 @@ describe('an examination', () => {
         });
       },
     };
-    expect(await findingsOf(cluster, { checks: [waiting], signal: interrupt.signal })).toEqual([]);
+    expect(await resultsOf(cluster, { checks: [waiting], signal: interrupt.signal })).toEqual([]);
     expect({ polls, running: cluster.running.size }).toEqual({ polls: 1, running: 0 });
   });
 });
@@ -244,11 +244,10 @@ function byCatalogue(a: string, b: string): number {
 test("a store's commit index may be ahead of its log", async () => {
   await using cluster = new FaultyCluster(plantedFaults['reports a commitIndex beyond its log']);
   const checks = catalogue.filter(({ name }) => ['starts', 'status-log-places'].includes(name));
-  const findings = await findingsOf(
-    Object.assign(cluster, { hasAdapter: true, guarantees: raftGuarantees }),
-    { checks },
-  );
-  expect(findings.at(-1)).toMatchObject({
+  const results = await resultsOf(Object.assign(cluster, { hasAdapter: true, guarantees: raftGuarantees }), {
+    checks,
+  });
+  expect(results.at(-1)).toMatchObject({
     name: 'status-log-places',
     outcome: 'skipped',
     cause: 'no-evidence',

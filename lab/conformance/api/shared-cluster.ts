@@ -11,10 +11,10 @@ import { catalogue } from './catalogue.ts';
 import type { ApiCheck } from './check.ts';
 import { ExaminedNodes } from './examined-nodes.ts';
 import { featuresIn } from './exchange.ts';
-import type { CheckFinding } from './finding.ts';
-import { defaultLimits, storeChecksMs, type DoctorLimits } from './limits.ts';
+import type { ApiResult } from './api-result.ts';
+import { defaultLimits, storeChecksMs, type ApiLimits } from './limits.ts';
 import { Mismatch, SkipError } from './mismatch.ts';
-import { runCheck, skippedFinding } from './run-check.ts';
+import { runCheck, untriedResult } from './run-check.ts';
 
 /** After this many unexpected node exits, the remaining checks are skipped. Each would only cost another restart. */
 const exitsMax = 10;
@@ -23,7 +23,7 @@ const exitsMax = 10;
  */
 const timeoutsMax = 20;
 
-export const apiKind: CheckKind<CheckFinding> = {
+export const apiKind: CheckKind<ApiResult> = {
   noun: 'check',
   failureOf(result) {
     if (result.outcome !== 'failed') return undefined;
@@ -34,7 +34,7 @@ export const apiKind: CheckKind<CheckFinding> = {
 };
 
 interface SharedClusterOptions {
-  readonly limits?: Partial<DoctorLimits>;
+  readonly limits?: Partial<ApiLimits>;
   /** On abort, the nodes are killed. */
   readonly signal?: AbortSignal | undefined;
   /** The nodes to check, if the cluster also has spares. */
@@ -64,7 +64,7 @@ export class SharedCluster {
    * Resolves with undefined if the check is aborted. Throws only if the lab cannot launch the nodes at all, for example
    * if the command does not exist. A later error in the lab makes the check inconclusive.
    */
-  async run(check: ApiCheck): Promise<CheckFinding | undefined> {
+  async run(check: ApiCheck): Promise<ApiResult | undefined> {
     const { cluster, names } = this.#nodes;
     const [end] = await Promise.allSettled([killOnAbort(cluster, names, this.#signal, this.#run(check))]);
     if (this.#signal?.aborted === true) return undefined;
@@ -72,10 +72,10 @@ export class SharedCluster {
     return end.value;
   }
 
-  async #run(check: ApiCheck): Promise<CheckFinding> {
+  async #run(check: ApiCheck): Promise<ApiResult> {
     const blocker = (this.#blocker ??= await this.#prepareNodes());
     const runsWithNodesDown = check.runsWithNodesDown === true && blocker?.skipCause === 'earlier-failure';
-    if (blocker !== undefined && !runsWithNodesDown) return skippedFinding(check, blocker);
+    if (blocker !== undefined && !runsWithNodesDown) return untriedResult(check, blocker);
     this.#nodes.faults = [];
     const result = await runCheck(this.#nodes, check);
     if (result.outcome === 'skipped' && result.cause === 'unmapped')
@@ -100,16 +100,16 @@ export async function runOnCluster(
   {
     checks = catalogue,
     ...options
-  }: { readonly checks?: readonly ApiCheck[] } & SharedClusterOptions & RunOptions<CheckFinding> = {},
-): Promise<{ readonly findings: readonly CheckFinding[]; readonly features: readonly Feature[] }> {
+  }: { readonly checks?: readonly ApiCheck[] } & SharedClusterOptions & RunOptions<ApiResult> = {},
+): Promise<{ readonly results: readonly ApiResult[]; readonly features: readonly Feature[] }> {
   const shared = new SharedCluster(cluster, options);
-  const findings = await runChecks(
+  const results = await runChecks(
     apiKind,
     checks,
     () => [{ checks, run: (check) => shared.run(check) }],
     options,
   );
-  return { findings, features: shared.features };
+  return { results, features: shared.features };
 }
 
 /** Starts all nodes. If any fails to start, returns the reason to skip the checks that need all nodes. */

@@ -1,5 +1,6 @@
 /** The stages `conformance` and `crash-points`: test cases, in which one real node runs among fake peers. */
-import { reportChecks, type RanChecks } from '../../stages/checks/conclude-checks.ts';
+import type { RanChecks } from '../../stages/checks/conclude-checks.ts';
+import { reportChecks } from '../../stages/checks/report-checks.ts';
 import { skippedChecks, skippedStage, type StageResult } from '../../stages/result.ts';
 import { expectedFlag, interrupted, type StageContext } from '../../stages/stage.ts';
 import { verifyCommand, type Testbed } from '../../stages/testbed/testbed.ts';

@@ -9,7 +9,7 @@ import { asRequired, exitCodeOf } from '../../stages/result.ts';
 import { verdictOf } from '../../stages/run-stages.ts';
 import { toJunit } from '../../stages/stage-junit.ts';
 import { commandNode } from '../../stages/testdata/nodes.ts';
-import type { CheckFinding } from '../api/finding.ts';
+import type { ApiResult } from '../api/api-result.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import { caseFormat, ranCases, reportedCase } from '../report/report-cases.ts';
 import { caseKind } from '../runner/expected-results.ts';
@@ -24,11 +24,11 @@ export function concludedCases(results: readonly TestResult[], options: CaseOpti
   return concludeChecks(node, options, ranCases(results, { linksOf, ...options }), options.report);
 }
 
-export function concludedApi(results: readonly CheckFinding[], expected?: ExpectedFailures): ConcludedChecks {
+export function concludedApi(results: readonly ApiResult[], expected?: ExpectedFailures): ConcludedChecks {
   return concludeChecks(node, { expected }, ranApiChecks(results, { replay: 'raft-lab verify --stage api' }));
 }
 
-export function exitCodeOfApi(results: readonly CheckFinding[]): number {
+export function exitCodeOfApi(results: readonly ApiResult[]): number {
   return exitCodeOf(asRequired(concludedApi(results)));
 }
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { contractSections } from '../../conformance/api/doctor.ts';
+import { contractSections } from '../../conformance/api/catalogue.ts';
 import { currentImage, formerMutants, formerSections } from './names.ts';
 import { nodeRecordSchema } from '../../results/run-store/node-record.ts';
 import { mutants } from '../../support/mutants.ts';

@@ -5,7 +5,7 @@ import type { Judgement } from '../../check/verdict.ts';
 import { checksNamed, checksOfSystems } from '../../conformance/api/catalogue.ts';
 import type { ApiCheck } from '../../conformance/api/check.ts';
 import { runOnCluster } from '../../conformance/api/shared-cluster.ts';
-import type { CheckFinding } from '../../conformance/api/finding.ts';
+import type { ApiResult } from '../../conformance/api/api-result.ts';
 import type { LocalReads } from '../../formats/history/history.ts';
 import { adapterLimitMs } from '../../formats/history/limits.ts';
 import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
@@ -70,18 +70,15 @@ test('a store without a miss is read only once', async () => {
 
 const clusterOptions = { ...base, ...examinedCluster, conditions: realConditions, checksInvariants: false };
 
-async function findingsOf(
-  cluster: SimCluster,
-  checks: readonly ApiCheck[],
-): Promise<readonly CheckFinding[]> {
-  return (await runOnCluster(cluster, { checks })).findings;
+async function resultsOf(cluster: SimCluster, checks: readonly ApiCheck[]): Promise<readonly ApiResult[]> {
+  return (await runOnCluster(cluster, { checks })).results;
 }
 
 test('the API checks pass a cache', async () => {
   await using cluster = asStore(referenceCluster(clusterOptions), { localReads: 'all' });
   cache(cluster, 19_000);
-  const findings = await findingsOf(cluster, checksOfSystems);
-  expect(findings.filter(({ outcome }) => outcome === 'failed' || outcome === 'inconclusive')).toEqual([]);
+  const results = await resultsOf(cluster, checksOfSystems);
+  expect(results.filter(({ outcome }) => outcome === 'failed' || outcome === 'inconclusive')).toEqual([]);
 });
 
 test.each([undefined, 'all'] as const)(
@@ -89,8 +86,8 @@ test.each([undefined, 'all'] as const)(
   async (localReads) => {
     await using cluster = referenceCluster({ ...clusterOptions, mutant: mutantNamed('forgets-log') });
     const checks = checksNamed(['restart-keeps-data']);
-    const findings = await findingsOf(asStore(cluster, { localReads }), checks);
+    const results = await resultsOf(asStore(cluster, { localReads }), checks);
     expect(cluster.clock.nowNs() / 1e6).toBeLessThan(adapterLimitMs);
-    expect(findings).toMatchObject([{ outcome: 'failed', isDecided: true }]);
+    expect(results).toMatchObject([{ outcome: 'failed', isDecided: true }]);
   },
 );

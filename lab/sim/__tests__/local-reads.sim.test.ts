@@ -137,8 +137,8 @@ test.each([
   const options = { ...base, ...examinedCluster, conditions: realConditions, checksInvariants: false };
   await using cluster = referenceCluster({ ...options, mutant: localReaders.all });
   asStore(cluster, { localReads });
-  const { findings } = await runOnCluster(cluster, { checks: checksOfSystems });
-  const failed = findings.filter(({ outcome }) => outcome === 'failed').map(({ name }) => name);
+  const { results } = await runOnCluster(cluster, { checks: checksOfSystems });
+  const failed = results.filter(({ outcome }) => outcome === 'failed').map(({ name }) => name);
   expect(failed.filter((check) => localReads !== undefined || check.startsWith('follower-reads'))).toEqual(
     expected,
   );

@@ -100,10 +100,10 @@ describe.each(Object.entries(stores))('a store with %s', (_, store) => {
 
   test('passes the API checks', async () => {
     await using cluster = new ReducedStore({ ...examinedCluster, seed: 1, ...world, ...store.times }, store);
-    const { findings } = await runOnCluster(cluster, { checks: checksOfSystems });
-    expect(findings.filter(({ outcome }) => outcome === 'failed')).toEqual([]);
-    expect(exitCodeOfApi(findings)).toBe(0);
-    expect(Object.fromEntries(findings.map(({ name, outcome }) => [name, outcome]))).toMatchObject({
+    const { results } = await runOnCluster(cluster, { checks: checksOfSystems });
+    expect(results.filter(({ outcome }) => outcome === 'failed')).toEqual([]);
+    expect(exitCodeOfApi(results)).toBe(0);
+    expect(Object.fromEntries(results.map(({ name, outcome }) => [name, outcome]))).toMatchObject({
       'majority-goes-on': 'passed',
       'kill-keeps-data': 'passed',
       'cas-swaps': 'skipped',

@@ -10,7 +10,7 @@ import { describeExamined, describeSkip } from '../../support/check-outcome.ts';
 import { countOf } from '../../support/count-of.ts';
 import { joined, markup, nothing, stacked, type Markup } from '../../support/escape.ts';
 import { skippedChecks } from '../result.ts';
-import type { ConcludedChecks, ReportPlace } from './conclude-checks.ts';
+import type { ConcludedChecks } from './conclude-checks.ts';
 import {
   bySection,
   checkLabels,
@@ -18,6 +18,7 @@ import {
   labelOf,
   type CheckLabel,
   type ReportedCheck,
+  type ReportPlace,
 } from './reported-check.ts';
 
 const css = [

@@ -14,7 +14,7 @@ import { outcomeOf, skippedChecks, type Finding, type StageResult } from '../res
 import { featureSkip, withNode, type StageContext } from '../stage.ts';
 import type { Testbed } from '../testbed/testbed.ts';
 import { compareResults, isAccepted, type CheckKind, type NamedResult } from './check-kind.ts';
-import { bySection, labelled, type ReportedCheck, type ReportFormat } from './reported-check.ts';
+import { bySection, labelled, type ReportedCheck } from './reported-check.ts';
 
 export interface RanChecks<Result> {
   readonly kind: CheckKind<Result>;
@@ -37,30 +37,6 @@ export interface ConcludedChecks extends Omit<StageResult, 'evidence'> {
   readonly reported: readonly ReportedCheck[];
   readonly noun: string;
   readonly notRun: number;
-}
-
-export interface ReportPlace {
-  readonly stage: string;
-  readonly folder: string;
-  readonly format: ReportFormat;
-  /** How long the checks took. */
-  readonly ms: number;
-  /** Further sentences for the page. */
-  readonly remarks?: readonly string[];
-}
-
-/** Also writes the reports, except in a browser. */
-export async function reportChecks<Result extends NamedResult>(
-  { node, isInMemory }: Pick<Testbed, 'node' | 'isInMemory'>,
-  context: Pick<StageContext, 'expected' | 'out'>,
-  ran: RanChecks<Result>,
-  place: ReportPlace,
-): Promise<ConcludedChecks> {
-  if (isInMemory === true) return concludeChecks(node, context, ran);
-  const { pagePath, writeCheckReports } = await import('./write-check-reports.ts');
-  const stage = concludeChecks(node, context, ran, pagePath(place));
-  await writeCheckReports(node, context, stage, place);
-  return stage;
 }
 
 /** @param report the path of the page */

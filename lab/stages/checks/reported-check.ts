@@ -48,6 +48,16 @@ export interface ReportFormat {
   readonly junit?: JunitFormat;
 }
 
+export interface ReportPlace {
+  readonly stage: string;
+  readonly folder: string;
+  readonly format: ReportFormat;
+  /** How long the checks took. */
+  readonly ms: number;
+  /** Further sentences for the page. */
+  readonly remarks?: readonly string[];
+}
+
 /** In the order in which the page lists them. */
 export const checkLabels = ['failed', 'inconclusive', 'advice', 'expected', 'skipped', 'passed'] as const;
 

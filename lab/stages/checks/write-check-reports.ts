@@ -10,7 +10,8 @@ import type { StageContext } from '../stage.ts';
 import type { TestedNode } from '../testbed/testbed.ts';
 import { checksToJson } from './checks-json.ts';
 import { checksHeadline, checksPage } from './checks-page.ts';
-import type { ConcludedChecks, ReportPlace } from './conclude-checks.ts';
+import type { ConcludedChecks } from './conclude-checks.ts';
+import type { ReportPlace } from './reported-check.ts';
 
 export function pagePath({ folder, format }: ReportPlace): string {
   return join(folder, `${format.file}.html`);

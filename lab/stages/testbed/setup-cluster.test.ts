@@ -98,8 +98,8 @@ async function formRun(node: BuiltNode, size = 3): Promise<NodeExit[]> {
 test("the API stage's cluster serves all checks, and later clusters only form", async () => {
   const { node, counts } = fakeStore();
   expect([await isAdapterChecked(node, 'operations'), formationMsOf(node)]).toEqual([false, undefined]);
-  const { findings } = await examine(node, true);
-  expect(findings).toMatchObject([{ outcome: 'passed', examined: { starts: 3 } }]);
+  const { results } = await examine(node, true);
+  expect(results).toMatchObject([{ outcome: 'passed', examined: { starts: 3 } }]);
   expect([await isAdapterChecked(node, 'changes'), formationMsOf(node)]).toEqual([true, 3_000]);
   await ensureChangesChecked(node, context);
   await formRun(node);
@@ -202,11 +202,11 @@ test('a check that the lab stalls in twice is inconclusive, and so are the later
   using _ = jest
     .spyOn(StallDetector.prototype, 'stalledMs', 'get')
     .mockImplementation(() => (stalledMs += 1e6));
-  const { findings } = await runOnRealNodes(node, context, {
+  const { results } = await runOnRealNodes(node, context, {
     checks: [nodesStart, stalling, { ...nodesStart }],
   });
   const overloaded = { outcome: 'inconclusive', cause: 'overload' };
-  expect([counts.clusters, findings]).toMatchObject([2, [{ outcome: 'passed' }, overloaded, overloaded]]);
+  expect([counts.clusters, results]).toMatchObject([2, [{ outcome: 'passed' }, overloaded, overloaded]]);
 });
 
 test.each([true, false])(
@@ -224,7 +224,7 @@ test.each([true, false])(
         return new Promise(() => holds('one')(exchange));
       },
     };
-    const { findings } = await runOnRealNodes(node, { ...context, stopsAtFailure }, { checks: [lost] });
-    expect([counts.clusters, findings]).toMatchObject([1, [{ outcome: 'failed' }]]);
+    const { results } = await runOnRealNodes(node, { ...context, stopsAtFailure }, { checks: [lost] });
+    expect([counts.clusters, results]).toMatchObject([1, [{ outcome: 'failed' }]]);
   },
 );

@@ -8,8 +8,8 @@ import { createProcessCluster } from '../../../hosts/process/process-cluster.ts'
 import { catalogue } from '../catalogue.ts';
 import { examinedEnvironment } from '../cluster-fixture.ts';
 import { runOnCluster } from '../shared-cluster.ts';
-import type { FailedCheck, CheckFinding } from '../finding.ts';
-import type { DoctorLimits } from '../limits.ts';
+import type { FailedCheck, ApiResult } from '../api-result.ts';
+import type { ApiLimits } from '../limits.ts';
 
 /** These tests mostly wait, so they run concurrently, each with its own cluster. */
 export const test: typeof jestTest.concurrent = jestTest.concurrent;
@@ -23,11 +23,11 @@ beforeAll(async () => {
 afterAll(() => rm(logs, { recursive: true, force: true }));
 
 let runs = 0;
-export async function findingsOf(
+export async function resultsOf(
   argv: readonly string[],
   readyTimeoutMs: number,
-  limits: Partial<DoctorLimits> = {},
-): Promise<readonly CheckFinding[]> {
+  limits: Partial<ApiLimits> = {},
+): Promise<readonly ApiResult[]> {
   runs += 1;
   await using cluster = await createProcessCluster({
     runId: `doctor-test-${process.pid}-${runs}`,
@@ -41,10 +41,10 @@ export async function findingsOf(
     snapshotEntries: 100,
     readyTimeoutMs,
   });
-  const { findings } = await runOnCluster(cluster, { limits });
-  expect(findings.map(({ name }) => name)).toEqual(catalogue.map(({ name }) => name));
-  return findings;
+  const { results } = await runOnCluster(cluster, { limits });
+  expect(results.map(({ name }) => name)).toEqual(catalogue.map(({ name }) => name));
+  return results;
 }
 
-export const failuresIn = (findings: readonly CheckFinding[]): FailedCheck[] =>
-  findings.filter((finding): finding is FailedCheck => finding.outcome === 'failed');
+export const failuresIn = (results: readonly ApiResult[]): FailedCheck[] =>
+  results.filter((result): result is FailedCheck => result.outcome === 'failed');

@@ -1,5 +1,5 @@
 import { essentialChecks } from '../rubric-tests/list-tests.ts';
-import { failureLines } from '../../../conformance/api/doctor.ts';
+import { failureLines } from '../../../conformance/api/failure.ts';
 import { finalOutcome, type SubmissionProgress } from '../work/job.ts';
 import { isMachineFault, type JobOutcome } from '../work/job-outcome.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';

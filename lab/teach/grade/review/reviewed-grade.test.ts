@@ -23,7 +23,7 @@ const finding = {
 const notStarted = contractOutcome({
   checks: [],
   summary: '',
-  evidence: { findings: [finding], features: [], output: { logs: new Map() } },
+  evidence: { results: [finding], features: [], output: { logs: new Map() } },
 });
 const unbridged = { prepare: pass, contract: [notStarted, notStarted, notStarted] };
 const stopped: JobOutcome = { verdict: 'skipped', skipped: skip, bridgeFailure: skip.reason, ...noEvidence };

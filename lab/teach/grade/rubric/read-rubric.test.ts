@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { contractSections } from '../../../conformance/api/doctor.ts';
+import { contractSections } from '../../../conformance/api/catalogue.ts';
 import { FileError } from '../../../support/file-error.ts';
 import { courseRubric, readRubric } from './read-rubric.ts';
 import { rubricPoints, scoreKey } from './rubric.ts';

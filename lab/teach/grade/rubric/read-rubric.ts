@@ -2,7 +2,7 @@ import { withPartPerItem } from '../../../formats/migrate/rubric-without-caps.ts
 import { dirname, join, resolve } from 'node:path';
 import type { Rule } from '../../../check/rules/rules.ts';
 import type { NodeSpec } from '../../../cluster/node-spec.ts';
-import { contractSections } from '../../../conformance/api/doctor.ts';
+import { contractSections } from '../../../conformance/api/catalogue.ts';
 import { documentMebibytesMax, LocatedDocument } from '../../../formats/plan/located-document.ts';
 import { plannedFaults } from '../../../formats/plan/scenario/plan-scenarios.ts';
 import { topics } from '../../../scenario/topics.ts';

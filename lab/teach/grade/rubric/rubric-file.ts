@@ -1,7 +1,8 @@
 /** The schema of a rubric's YAML file (docs/reference/grading.md). */
 import { errorsOfForm, fieldsWithoutCaps } from '../../../formats/migrate/rubric-without-caps.ts';
 import * as z from 'zod';
-import { contractSections, features } from '../../../conformance/api/doctor.ts';
+import { contractSections } from '../../../conformance/api/catalogue.ts';
+import { features } from '../../../formats/plan/features.ts';
 import { topics, isServiceTopic, serviceTopics } from '../../../scenario/topics.ts';
 import { formerSections } from '../../../formats/migrate/names.ts';
 import { messageOf } from '../../../support/lab-error.ts';

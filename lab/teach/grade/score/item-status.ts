@@ -1,6 +1,6 @@
 /** The status of a rubric item, with its evidence. */
 import { raftRules, type RaftRuleName } from '../../../check/rules/rules.ts';
-import { failureLines } from '../../../conformance/api/doctor.ts';
+import { failureLines } from '../../../conformance/api/failure.ts';
 import { allCases } from '../../../conformance/cases/all-cases.ts';
 import { describeSkip } from '../../../support/check-outcome.ts';
 import type { JobCheck, JobEvidence, JobFinding, JobSkip } from '../work/job-outcome.ts';

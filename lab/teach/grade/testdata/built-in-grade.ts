@@ -1,6 +1,6 @@
 /** Test fixture: grades a node that passes every test of a rubric, except for the given results. */
 import { catalogue } from '../../../conformance/api/catalogue.ts';
-import { features } from '../../../conformance/api/doctor.ts';
+import { features } from '../../../formats/plan/features.ts';
 import { caseNamesOf, type Rubric } from '../rubric/rubric.ts';
 import { gradeOf, type Grade } from '../score/grade.ts';
 import type { SubmissionProgress } from '../work/job.ts';

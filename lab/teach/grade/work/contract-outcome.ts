@@ -1,10 +1,7 @@
 /** Converts the result of the stage `api` into the outcome of a grading job. */
-import {
-  failureOf,
-  renderFinding,
-  storedOutcome,
-  type CheckFinding,
-} from '../../../conformance/api/doctor.ts';
+import { failureOf } from '../../../conformance/api/failure.ts';
+import { renderResult, storedOutcome } from '../../../conformance/api/journal-text.ts';
+import type { ApiResult } from '../../../conformance/api/api-result.ts';
 import type { ApiEvidence } from '../../../conformance/api/examination.ts';
 import type { StageResult } from '../../../stages/result.ts';
 import { apiFormat } from '../../../conformance/api/report-api.ts';
@@ -13,9 +10,9 @@ import { inconclusiveOutcome, outputLines, type JobCheck, type JobOutcome } from
 
 /** The outcome also records the features that all nodes list in their status. */
 export function contractOutcome({ checks, screen, evidence }: StageResult<ApiEvidence>): JobOutcome {
-  const { findings, features } = evidence;
-  const unmapped = findings
-    .filter((finding) => finding.outcome === 'skipped')
+  const { results, features } = evidence;
+  const unmapped = results
+    .filter((result) => result.outcome === 'skipped')
     .find(({ cause }) => cause === 'unmapped');
   if (unmapped !== undefined) {
     const finding = { property: unmapped.name, summary: describeSkip(unmapped), details: [] };
@@ -30,29 +27,28 @@ export function contractOutcome({ checks, screen, evidence }: StageResult<ApiEvi
   const open = checks
     .filter((check) => check.outcome === 'inconclusive')
     .find(({ cause }) => cause !== 'node');
-  const failed = findings.find(({ outcome }) => outcome === 'failed');
-  if (open !== undefined && failed === undefined)
-    return inconclusiveOutcome(findings.length === 0 ? 'contract' : open.name, open.reason);
+  const failed = results.find(({ outcome }) => outcome === 'failed');
+  if (open !== undefined && failed === undefined) return inconclusiveOutcome(open.name, open.reason);
   const output = outputLines(screen?.exception ?? [], 'api/nodes');
-  const stored = findings.map((finding) => ({
-    ...resultOf(finding),
-    ...(finding === failed && { output, view: `api/${apiFormat.file}.html` }),
+  const stored = results.map((result) => ({
+    ...resultOf(result),
+    ...(result === failed && { output, view: `api/${apiFormat.file}.html` }),
   }));
   return { verdict: 'examined', checks: stored, features: [...features] };
 }
 
-function resultOf(finding: CheckFinding): JobCheck {
-  const { name: check, says, link } = finding;
+function resultOf(result: ApiResult): JobCheck {
+  const { name: check, says, link } = result;
   return {
     check,
     says,
     section: link.slice(link.indexOf('#') + 1),
-    ...storedOutcome(finding),
-    ...(finding.outcome === 'skipped' && finding.cause === 'machine'
-      ? { skipped: { reason: finding.reason, remedy: finding.remedy } }
+    ...storedOutcome(result),
+    ...(result.outcome === 'skipped' && result.cause === 'machine'
+      ? { skipped: { reason: result.reason, remedy: result.remedy } }
       : {}),
-    ...(finding.outcome === 'passed' ? { examined: finding.examined } : {}),
-    text: renderFinding(finding),
-    ...(finding.outcome === 'failed' ? { failure: failureOf(finding) } : {}),
+    ...(result.outcome === 'passed' ? { examined: result.examined } : {}),
+    text: renderResult(result),
+    ...(result.outcome === 'failed' ? { failure: failureOf(result) } : {}),
   };
 }

@@ -1,7 +1,7 @@
 /** What a job has found, in the form in which the journal stores it. */
 import * as z from 'zod';
 import { severities, worstFirst, type Severity } from '../../../check/rules/impacts.ts';
-import { failureSchema } from '../../../conformance/api/doctor.ts';
+import { failureSchema } from '../../../conformance/api/failure.ts';
 import { manifestSchema } from '../../../formats/manifest.ts';
 import type { Row } from '../../../results/report/failure-screen.ts';
 import { topics } from '../../../scenario/topics.ts';

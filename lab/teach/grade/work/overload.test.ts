@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { NodeStartError, type Cluster } from '../../../cluster/cluster.ts';
-import { checksIn } from '../../../conformance/api/doctor.ts';
+import { checksIn } from '../../../conformance/api/catalogue.ts';
 import { FaultyCluster, type Fault } from '../../../conformance/api/testdata/faulty-cluster.ts';
 import type { BuiltNode } from '../../../hosts/choose-cluster.ts';
 import { apiStage } from '../../../conformance/api/api-stage.ts';

@@ -86,8 +86,8 @@ describe.each(Object.entries(nodes))('in %s', (language, { text, fields, crash, 
     await writeFile((await writeSolution(language, folder.path, '1.1')).file, text.replace('LAST', last));
     const { program } = await buildGuest(folder.path);
     try {
-      const { findings } = await examineAndLocate(program, [nodesElectLeader], new AbortController().signal);
-      return findings.find((finding) => finding.outcome === 'failed')?.recording;
+      const { results } = await examineAndLocate(program, [nodesElectLeader], new AbortController().signal);
+      return results.find((result) => result.outcome === 'failed')?.recording;
     } catch (error) {
       if (error instanceof SimulationError) return error.recording;
       throw error;

@@ -38,19 +38,19 @@ export async function examineGuest(
   await using cluster = openCluster(program, recordsStacks);
   const exceeded = new AbortController();
   void cluster.exceededLimit.then(() => exceeded.abort());
-  const { findings, features } = await runOnCluster(cluster, {
+  const { results, features } = await runOnCluster(cluster, {
     checks,
     limits: { leaderMs: courseworkLeaderMs, ...(recordsStacks && { callMs: tracedCallMs }) },
     signal: AbortSignal.any([signal, exceeded.signal]),
     stopsAtFailure: true,
   });
-  const running = checks[findings.length] ?? checks.at(-1);
+  const running = checks[results.length] ?? checks.at(-1);
   const replay = async () =>
     (await examineGuest(program, checks, signal, { recordsStacks: true })).trace.events;
   const test = { name: `the API check ${running?.name}`, progress: `which expects: ${running?.says}` };
   if (!recordsStacks) await requireWithinLimitsOrRecord(program, cluster.limit, test, replay);
   return {
-    findings,
+    results,
     features,
     trace: cluster.observed,
     logs: new Map(cluster.nodes.map((node) => [node, cluster.node(node).machine.output.log])),

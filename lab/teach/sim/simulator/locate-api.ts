@@ -1,7 +1,7 @@
 /** Runs API checks on a guest, and finds the source line at which a failure shows. */
 import type { ApiCheck } from '../../../conformance/api/check.ts';
 import { nodesElectLeader } from '../../../conformance/api/checks/start.ts';
-import type { FailedCheck } from '../../../conformance/api/finding.ts';
+import type { FailedCheck } from '../../../conformance/api/api-result.ts';
 import type { SourceLocation } from '../../../formats/source-location.ts';
 import type { GuestProgram } from '../guest/guest.ts';
 import type { SourceTrace } from '../../../formats/recording/program-run.ts';
@@ -21,13 +21,13 @@ export async function examineAndLocate(
   signal: AbortSignal,
 ): Promise<Omit<ExaminedGuest, 'trace'>> {
   const { trace: _, ...examined } = await examineGuest(program, checks, signal);
-  const failed = examined.findings.at(-1);
+  const failed = examined.results.at(-1);
   if (failed?.outcome !== 'failed') return examined;
-  const { findings, trace } = await examineGuest(program, checks, signal, { recordsStacks: true });
-  const again = findings.at(-1);
+  const { results, trace } = await examineGuest(program, checks, signal, { recordsStacks: true });
+  const again = results.at(-1);
   if (again?.outcome !== 'failed' || again.name !== failed.name) return examined;
   const located = locate(program, trace, {}, () => byNames(again, trace, sourcesOf(program.sources)));
-  return { ...examined, findings: examined.findings.with(-1, { ...failed, ...located }) };
+  return { ...examined, results: examined.results.with(-1, { ...failed, ...located }) };
 }
 
 function byNames(

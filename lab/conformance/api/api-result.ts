@@ -44,8 +44,8 @@ export interface FailedCheck extends CheckInfo, CheckResult<'failed'> {
 /** A check that was skipped, or that an error in the lab has made inconclusive. */
 export type UntriedCheck = CheckInfo & CheckResult<'skipped' | 'inconclusive'> & Skip;
 
-export type CheckFinding = (CheckInfo & CheckResult<'passed'>) | FailedCheck | UntriedCheck;
+export type ApiResult = (CheckInfo & CheckResult<'passed'>) | FailedCheck | UntriedCheck;
 
-export function isUntried(finding: CheckFinding): finding is UntriedCheck {
-  return finding.outcome === 'skipped' || finding.outcome === 'inconclusive';
+export function isUntried(result: ApiResult): result is UntriedCheck {
+  return result.outcome === 'skipped' || result.outcome === 'inconclusive';
 }
