@@ -72,6 +72,7 @@ test('a cheap batch runs to its end after a failure, but no later batch starts',
 
 test('an error aborts the other lanes, and the fixture is released after they have ended', async () => {
   const events: string[] = [];
+  const error = new Error('no port is free');
   const checks = [{ name: 'waits' }, { name: 'throws' }, { name: 'never starts' }];
   const fixture: Fixture<Named, NamedResult> = function* (_, signal) {
     try {
@@ -79,7 +80,7 @@ test('an error aborts the other lanes, and the fixture is released after they ha
         checks,
         lanes: 2,
         async run({ name }) {
-          if (name === 'throws') throw new Error('no port is free');
+          if (name === 'throws') throw error;
           await new Promise((resolve) => signal.addEventListener('abort', resolve));
           events.push(name);
           throw new Error('the node was killed');
@@ -89,6 +90,6 @@ test('an error aborts the other lanes, and the fixture is released after they ha
       events.push('released');
     }
   };
-  await expect(runChecks(kind, checks, fixture)).rejects.toThrow('no port is free');
+  await expect(runChecks(kind, checks, fixture)).rejects.toBe(error);
   expect(events).toEqual(['waits', 'released']);
 });
