@@ -24,7 +24,7 @@ import {
 import { sampled, runsAll } from '../../lab/support/testing/sampled.ts';
 import { retryTest } from '../../lab/support/testing/retry-test.ts';
 
-for (const language of sampled(languages, (each) => [...stepwiseLanguages, 'go'].includes(each)))
+for (const language of sampled(languages, (each) => stepwiseLanguages.includes(each)))
   describeStarter(language, (applyUpTo) => {
     if (!stepwiseLanguages.includes(language)) return testWholeSolution(language, applyUpTo);
     for (const id of sampled(walk, (each) => usualSteps[language]?.includes(each) === true))

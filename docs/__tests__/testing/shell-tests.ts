@@ -1,4 +1,3 @@
-/** Shared by `shell.system.test.ts` and `shell.soak.test.ts`. */
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

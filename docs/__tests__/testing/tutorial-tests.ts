@@ -1,4 +1,3 @@
-/** Shared by `tutorial.system.test.ts` and `tutorial.soak.test.ts`. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

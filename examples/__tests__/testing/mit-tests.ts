@@ -1,4 +1,3 @@
-/** Shared by `mit.system.test.ts` and `mit.soak.test.ts`. */
 import { spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

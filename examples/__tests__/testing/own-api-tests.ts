@@ -1,4 +1,3 @@
-/** Shared by `own-api.system.test.ts` and `own-api.soak.test.ts`. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,3 @@
-/** Shared by `compose-power-cuts.system.test.ts` and `compose-power-cuts.soak.test.ts`. */
 import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

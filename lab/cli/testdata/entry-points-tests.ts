@@ -1,4 +1,3 @@
-/** Shared by `entry-points.system.test.ts` and `entry-points.soak.test.ts`. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chmod, mkdir, writeFile } from 'node:fs/promises';

@@ -1,4 +1,3 @@
-/** Shared by `grade-course.system.test.ts` and `grade-course.soak.test.ts`. */
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect } from '@jest/globals';

@@ -1,4 +1,3 @@
-/** Shared by `ordinary-user-jepsen.system.test.ts` and `ordinary-user-jepsen.soak.test.ts`. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect } from '@jest/globals';

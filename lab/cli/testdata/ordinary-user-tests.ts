@@ -1,4 +1,3 @@
-/** Shared by `ordinary-user.system.test.ts` and `ordinary-user.soak.test.ts`. */
 import { join } from 'node:path';
 import { afterAll, beforeAll } from '@jest/globals';
 import { storedCases, verifyCases } from '../../conformance/testdata/stored-cases.ts';

@@ -1,4 +1,3 @@
-/** Shared by `other-design.system.test.ts` and `other-design.soak.test.ts`. */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';

@@ -1,4 +1,3 @@
-/** Shared by `conformance-evidence.sim.test.ts` and `conformance-evidence.soak.test.ts`. */
 import { describe, expect, test } from '@jest/globals';
 import type { Message } from '@raft-lab/node/core/messages.ts';
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';

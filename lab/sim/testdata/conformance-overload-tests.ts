@@ -1,4 +1,3 @@
-/** Shared by `conformance-overload.sim.test.ts` and `conformance-overload.soak.test.ts`. */
 import { expect, test } from '@jest/globals';
 import { seededRandom } from '@raft-lab/workloads';
 import type { PeerEvents } from '../../adapters/peers/peer-simulator.ts';

@@ -1,4 +1,3 @@
-/** Shared by `damage.sim.test.ts` and `damage.soak.test.ts`. */
 import { expect, test } from '@jest/globals';
 import { isFailure } from '../../check/check-result.ts';
 import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';

@@ -1,4 +1,3 @@
-/** Shared by `true-stories.sim.test.ts` and `true-stories.soak.test.ts`. */
 import { expect, test } from '@jest/globals';
 import type { Judgement } from '../../check/verdict.ts';
 import { buildStory } from '../../explain/story/build-story.ts';

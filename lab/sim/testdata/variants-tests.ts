@@ -1,4 +1,3 @@
-/** Shared by `variants.sim.test.ts` and `variants.soak.test.ts`. */
 import { expect, test } from '@jest/globals';
 import { randomVariants } from '../../support/variants.ts';
 import { withVariants } from '../reference/changed-node.ts';

@@ -1,4 +1,3 @@
-/** Shared by `real-clusters.system.test.ts` and `real-clusters.soak.test.ts`. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

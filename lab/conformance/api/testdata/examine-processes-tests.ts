@@ -1,4 +1,3 @@
-/** Shared by `examine-processes.system.test.ts` and `examine-processes.soak.test.ts`. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,3 @@
-/** Shared by `crash.system.test.ts` and `crash.soak.test.ts`. */
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { inconclusiveExitCode } from '../../../cli/exit-codes.ts';

@@ -1,4 +1,3 @@
-/** Shared by `recorded-disks.system.test.ts` and `recorded-disks.soak.test.ts`. */
 import { join } from 'node:path';
 import { selectDisks } from '../../testdata/select-disks.ts';
 

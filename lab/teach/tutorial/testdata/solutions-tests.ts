@@ -1,4 +1,3 @@
-/** Shared by `solutions.sim.test.ts` and `solutions.soak.test.ts`. */
 import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

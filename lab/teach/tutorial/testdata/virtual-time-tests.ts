@@ -1,4 +1,3 @@
-/** Shared by `virtual-time.sim.test.ts` and `virtual-time.soak.test.ts`. */
 import { writeFile } from 'node:fs/promises';
 import { describe, expect, test } from '@jest/globals';
 import { folder, raftLab } from '../../../cli/testdata/command-line.ts';

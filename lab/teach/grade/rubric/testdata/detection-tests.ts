@@ -1,4 +1,3 @@
-/** Shared by `detection.system.test.ts` and `detection.soak.test.ts`. */
 import { expect, test } from '@jest/globals';
 import { casesWithoutCrashPoints } from '../../../../conformance/cases/all-cases.ts';
 import { impactOf } from '../../../../conformance/runner/severity.ts';

@@ -1,4 +1,3 @@
-/** Shared by `part-scores.sim.test.ts` and `part-scores.soak.test.ts`. */
 import { describe, expect, test } from '@jest/globals';
 import { seededRandom, type Random } from '@raft-lab/workloads';
 import { severities, type Severity } from '../../../../check/rules/impacts.ts';

@@ -1,4 +1,3 @@
-/** Shared by `compiled-starters.sim.test.ts` and `compiled-starters.soak.test.ts`. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';

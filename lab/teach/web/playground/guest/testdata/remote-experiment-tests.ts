@@ -1,4 +1,3 @@
-/** Shared by `remote-experiment.sim.test.ts` and `remote-experiment.soak.test.ts`. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
