@@ -52,7 +52,7 @@ const stubs = {
     selectedApiStage(_testbed: unknown, _context: unknown, checks: readonly ApiCheck[]) {
       // This stage finds the features itself, and skips the checks of the others.
       const applicable = checks.filter(({ feature }) => feature === undefined || features.includes(feature));
-      return passing('api', applicable, { findings: [], features });
+      return passing('api', applicable, { results: [], features });
     },
   },
   'conformance/stages/conformance-stage.ts': {

@@ -11,6 +11,7 @@ import { stepNeeds } from '../../formats/plan/read-plan.ts';
 import { timelineData } from '../../results/report/timeline-data.ts';
 import { ManualDriver } from '../../run/manual-driver.ts';
 import { run, type RunnerSettings } from '../../run/run.ts';
+import { migrateHistory } from '../../formats/migrate/history.ts';
 import { judge } from '../../check/verdict.ts';
 import { withoutDiskFaults } from '../../support/check-outcome.ts';
 import { realConditions } from '../world/conditions.ts';
@@ -127,13 +128,14 @@ describe('disk faults that cannot be injected', () => {
 
   test('do not count as coverage in a history that records them as active, but with a reason', async () => {
     const withoutSetup = (await historyOf({}, true)).filter(({ f }) => f !== 'setup');
-    const history = withoutSetup
+    const stored = withoutSetup
       .map((event, index) => ({ ...event, index }))
       .map((event) =>
         event.process === 'nemesis' && event.value.stage === 'in-force'
           ? { ...event, value: { ...event.value, reason: noRoot } }
           : event,
       );
+    const history = migrateHistory(stored);
     const { verdict, coverage } = judge({ plan, history });
     expect(verdict).toBe('pass');
     expect(coverage.filter(({ seen }) => seen === 0).map(({ name }) => name)).toEqual(diskFaults);
