@@ -57,7 +57,7 @@ const entryPoints = '^lab/(prepare|testkit|jest|cli)/';
 /** The commands and functions that exist only for a part, and so may import all of it. */
 const entryPointsOfParts = [
   '^lab/cli/handout/',
-  '^lab/cli/(grade-command|grade-worker|new-command|playground-command|verify-rubric|verify-steps)\\.ts$',
+  '^lab/cli/(grade-command|grade-slurm|grade-worker|new-command|playground-command|verify-rubric|verify-steps)\\.ts$',
   '^lab/cli/(list-cases|replay-reproducers|shrink|shrink-to-scenario|simulated-run)\\.ts$',
   '^lab/testkit/(replay-reproducer|run-conformance-tests)\\.ts$',
 ];

@@ -7,7 +7,6 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { sampled } from '../../lab/support/testing/sampled.ts';
 
 interface Defect {
   readonly file: string;
@@ -279,7 +278,7 @@ function firstDisagreement(among: number, object = 'cas-register'): string {
 }
 
 describe('an injected defect is detected', () => {
-  test.each(sampled(Object.entries(defects)))('%s', (_name, { file, from, to, object }) => {
+  test.each(Object.entries(defects))('%s', (_name, { file, from, to, object }) => {
     const right = readFileSync(join(home, file), 'utf8');
     // The text to replace must occur exactly once, so that the defect is injected where it was intended.
     expect(right.split(from)).toHaveLength(2);
@@ -294,7 +293,7 @@ describe('an injected defect is detected', () => {
     }
   });
 
-  test.each(sampled(['cas-register', 'etcd', 'multi-register']))(
+  test.each(['cas-register', 'etcd', 'multi-register'])(
     'but the unmodified checker has no disagreement: %s',
     (object) => {
       expect(firstDisagreement(controlHistories, object)).toBe('no disagreement');

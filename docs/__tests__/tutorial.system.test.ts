@@ -26,7 +26,10 @@ import { retryTest } from '../../lab/support/testing/retry-test.ts';
 
 for (const language of sampled(languages, (each) => stepwiseLanguages.includes(each)))
   describeStarter(language, (applyUpTo) => {
-    if (!stepwiseLanguages.includes(language)) return testWholeSolution(language, applyUpTo);
+    if (!stepwiseLanguages.includes(language)) {
+      testWholeSolution(language, applyUpTo);
+      return;
+    }
     for (const id of sampled(walk, (each) => usualSteps[language]?.includes(each) === true))
       testStep(language, id, applyUpTo);
     if (language === 'python' || runsAll) testByHand(language);

@@ -39,7 +39,7 @@ export async function replaySimulatedRun(
     plan,
     { ...options, keepsPlan: true, onDigest: logLine },
   );
-  return printRun(stage, { json, expected });
+  return await printRun(stage, { json, expected });
 }
 
 /** Keeps the order of the fields, which validation changes. The history quotes them, and the digest covers its text. */

@@ -61,7 +61,7 @@ test('the screen and the chart have every fault between the two requests, and no
     fc.property(faults, faults, faults, node, (before, between, after, reader) => {
       const { judgement, proof } = runWith(before, between, after, reader);
       const [screen, story] = [runFailure(judgement, smallRunInfo), buildStory(judgement)];
-      if (screen === undefined || story === undefined) throw new Error('the run did not fail');
+      if (story === undefined) throw new Error('the run did not fail');
       const text = renderFailure(briefScreen(screen), { lines: failureLinesMax }).replaceAll(/\s+/g, ' ');
       const wanted = [...proof, 'writes one', `from ${reader} and gets ∅`];
       expect(wanted.filter((part) => !text.includes(part))).toEqual([]);

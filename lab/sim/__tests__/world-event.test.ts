@@ -39,6 +39,11 @@ class Listener {
         this.#expect(!this.inFlight.has(event.id), event);
         this.inFlight.set(event.id, Infinity);
         return;
+      case 'delivered':
+      case 'inspected':
+      case 'printed':
+      case 'sent-line':
+        return;
       case 'due':
         this.inFlight.set(event.id, event.atNs);
         return;

@@ -19,6 +19,7 @@ import type { Submission } from './submission/submission.ts';
 import { clusterOf } from './work/node-under-test.ts';
 import type { GradingClock } from './work/task.ts';
 import type { WorkerPool } from './work/worker-pool.ts';
+import { recordOf } from './review/recorded-grade.ts';
 
 export interface GradeOptions
   extends DecisionOptions, Pick<Grading, 'rubric' | 'skeleton' | 'cluster' | 'signal'> {
@@ -81,7 +82,7 @@ export async function grade(options: GradeOptions): Promise<readonly ReviewedGra
     }),
   );
   const grades = submissions.map(gradeOf);
-  await journal.finish(gradedClass, grades);
+  await journal.finish(gradedClass, grades.map(recordOf));
   await outputs.finish(grades);
   return grades;
 }

@@ -15,7 +15,7 @@ import { writeSolutionWithTester } from '../raftgo/go-test/testdata/with-tester.
 import { courseTestsStage } from './course-tests-stage.ts';
 import { describeWith } from '../../support/testing/test-with.ts';
 import { folder, raftLab } from '../../cli/testdata/command-line.ts';
-import { sampled, seeds } from '../../support/testing/sampled.ts';
+import { sampled } from '../../support/testing/sampled.ts';
 
 const course = join(import.meta.dirname, '../raftgo');
 

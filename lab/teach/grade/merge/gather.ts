@@ -11,6 +11,7 @@ import { buildLogOf } from '../work/task.ts';
 import { beginGrading, journalName, type Journal } from '../work/journal.ts';
 import { readSignedLines } from '../work/signed-lines.ts';
 import { keyForJournal } from '../work/journal-key.ts';
+import { recordOf } from '../review/recorded-grade.ts';
 
 /** The content of the journal in an output folder of `raft-lab grade`. */
 export interface GradedFolder {
@@ -75,7 +76,7 @@ export async function gather(
   const grades = submissions.map((record) =>
     reviewedGrade({ ...gradedClass, out }, record, journal.progressOf(record)),
   );
-  await journal.finish(gradedClass, grades);
+  await journal.finish(gradedClass, grades.map(recordOf));
   await outputsIn(out).writeAll(grades, { title: rubric.title, cluster, workers: [] });
   return grades;
 }

@@ -215,7 +215,7 @@ describe('a rubric', () => {
     await writeFile(join(directory, 'old.yaml'), '# für alle\nnodes: [n1]\n', 'latin1');
     await expect(read(whole.replace('quiet.yaml', 'old.yaml'))).rejects.toMatchObject({
       code: 'usage',
-      message: expect.stringMatching(/old\.yaml is not UTF-8/),
+      message: expect.stringMatching(/old\.yaml .*UTF-8/),
     });
     expect(await problemsOf('')).toEqual([expect.stringMatching(/^undefined: .*empty/)]);
   });

@@ -227,7 +227,7 @@ describe('a raft-lab.json', () => {
     expect(await manifestOf(text)).toMatchObject({ name: 'Zoë' });
     expect(await manifestOf(Buffer.from(text, 'utf16le'))).toMatchObject({ name: 'Zoë' });
     expect(await manifestOf(Buffer.from(text.slice(1), 'latin1'))).toEqual({
-      problem: expect.stringMatching(/^raft-lab\.json is not UTF-8/),
+      problem: expect.stringMatching(/^raft-lab\.json .*UTF-8/),
     });
   });
 

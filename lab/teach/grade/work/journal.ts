@@ -23,8 +23,6 @@ import {
   type GradesLine,
   type JobLine,
 } from './journal-lines.ts';
-import { recordOf } from '../review/recorded-grade.ts';
-import type { ReviewedGrade } from '../review/reviewed-grade.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 import { openSignedLines, type SignedLines } from './signed-lines.ts';
 import { progressAfter } from './attempts.ts';
@@ -195,9 +193,9 @@ export class Journal implements AsyncDisposable {
   }
 
   /** Records the grades that follow from the results so far, for other versions of the lab. */
-  finish(gradedClass: GradedClass, grades: readonly ReviewedGrade[]): Promise<void> {
+  finish(gradedClass: GradedClass, grades: GradesLine['grades']): Promise<void> {
     const { decisions = [], ...outline } = classOutlineSchema.parse({ ...gradedClass, lab: ownVersion() });
-    return this.recordGrades({ class: { ...outline, decisions }, grades: grades.map(recordOf) });
+    return this.recordGrades({ class: { ...outline, decisions }, grades });
   }
 
   async recordGrades(line: GradesLine): Promise<void> {
