@@ -29,10 +29,10 @@ testWithRawNames().each([
 testWithRawNames()('students whose names are in another code page stay whole and apart', async () => {
   // The first two differ only after a byte that equals a backslash. The third is also valid UTF-8.
   const names = ['\x95\x5C\x94\xAD', '\x95\x5C\x8D\x82', '\xC2\xA5', '2024001\xD5\xC5'];
-  const files = names.flatMap((name) => [
+  const files = names.flatMap<[string, string]>((name) => [
     [`${name}/raft.go`, raftGo()],
     [`${name}/\xB1\xA8\xB8\xE6.md`, ''],
-  ]) as [string, string][];
+  ]);
   await writeFile(folder.path('../all.zip'), zipOf(Object.fromEntries(files), { encoding: 'latin1' }));
   const found = await readClass(folder.path('../all.zip'), { out: folder.path('../grades') });
   expect(found.ignored).toEqual([]);
