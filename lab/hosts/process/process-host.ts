@@ -20,7 +20,7 @@ import { ProcessTree, type NodeProcesses } from '../../os/process-tree.ts';
 import { processExec } from './process-exec.ts';
 import { portOf, requireControl } from './require-control.ts';
 import { spawnCommand, type Command, type SpawnedCommand } from './spawn-command.ts';
-import { cannotRun, requireDirectory } from './cannot-run.ts';
+import { cannotRun, lacksInterpreter, requireDirectory } from './cannot-run.ts';
 import { storedFiles } from './stored-files.ts';
 import type { HostedNode } from '../supervisor/member.ts';
 
@@ -183,7 +183,8 @@ class ProcessIncarnation implements HostedIncarnation {
       const { disk, id } = this.#options;
       if (isOwnEnd && disk instanceof RecordedDisk && (await disk.hasRecorderDied()))
         throw new IncompleteRecord(`the recorder was killed, and ${id} with it`);
-      return wasExecuted ? end : { ...end, failure: cannotRun(command, output) };
+      const hasRun = wasExecuted && (this.#node.hasServed || !lacksInterpreter(end.code, output));
+      return hasRun ? end : { ...end, failure: cannotRun(command, output) };
     } catch (cause) {
       const failure =
         cause instanceof LabError ? cause : new LabError('environment', messageOf(cause), { cause });

@@ -16,6 +16,8 @@ describe('a command that cannot start', () => {
       [() => mkdir(file), /Permission denied|a directory/],
       [() => writeFile(file, '#!/bin/sh\n'), /Permission denied[^]*execute permission/],
       [script('#!/bin/sh\r\nexit 3\r\n'), /LF line endings/],
+      [script('#!/usr/bin/env sh\r\nexit 3\r\n'), /sh(?:\\r|\r)[^]*LF line endings/],
+      [script('#!/usr/bin/env no-such-python\n'), /no-such-python[^]*installed interpreter/],
       [script('#!/opt/none/python\n'), /installed interpreter/],
       [script('\x7FELF\0'), /build for this system/],
       [() => rm(node.directory, { recursive: true }), /working directory: ENOENT/],
@@ -28,14 +30,6 @@ describe('a command that cannot start', () => {
         message: expect.stringMatching(cause),
       });
     }
-  });
-
-  test('because `env` reads a carriage return exits, and its output shows that', async () => {
-    await using node = await singleNode(['./run'], { run: '#!/usr/bin/env sh\r\nexit 3\r\n' });
-    await expect(node.cluster.start('n1')).rejects.toMatchObject({
-      reason: 'exited',
-      output: expect.stringMatching(/sh(?:\\r|\r).*No such file/),
-    });
   });
 
   test('is not confused with a program that itself exits with 127', async () => {
