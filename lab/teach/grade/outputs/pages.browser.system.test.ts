@@ -48,7 +48,7 @@ describeInBrowser('the pages of a class', () => {
     const evidence = page.locator('.item.lost .finding');
     expect(await evidence.first().innerText()).toContain('Stale read of "x" < y.');
     expect(await evidence.last().innerText()).toMatch(
-      /A client reads <x> at n1\.[^]*raft-lab replay small\.json/,
+      /raft-lab replay submissions\/ada\/runs\/reads-deposed-1\/reproducer\.json/,
     );
     await page.locator('header a', { hasText: 'Raft <1>' }).click();
     expect(new URL(page.url()).pathname).toBe(join(directory, 'index.html'));
