@@ -72,7 +72,9 @@ async function runAction(
 }
 
 test('a passing job has a summary and reports, and restores the restriction on user namespaces', async () => {
-  const { exitCode, outputs, summary, sudo } = await runAction({ run: 'rules\n  --only "one-vote"\n' });
+  const { exitCode, outputs, summary, sudo } = await runAction({
+    run: 'verify --reference\n  --only "one-vote"\n',
+  });
   expect({ exitCode, outputs }).toMatchObject({
     exitCode: 0,
     outputs: {
@@ -82,7 +84,7 @@ test('a passing job has a summary and reports, and restores the restriction on u
     },
   });
   expect(summary).toMatch(/^#.*PASS/);
-  expect(readdirSync(outputs.reports ?? '')).toEqual(expect.arrayContaining(['rules.html', 'output.txt']));
+  expect(readdirSync(outputs.reports ?? '')).toEqual(expect.arrayContaining(['conformance', 'output.txt']));
   expect(sudo).toEqual([`-n sysctl -q ${setting}=0`, `-n sysctl -q ${setting}=1`]);
 });
 
