@@ -5,8 +5,16 @@ import { before } from '../samples.ts';
 const inGoroutine = (state: string): string =>
   `go func() { kv.mu.Lock(); defer kv.mu.Unlock(); data := new(bytes.Buffer); labgob.NewEncoder(data).Encode(${state}); kv.rf.Snapshot(index, data.Bytes()) }(); return`;
 
+/** Joins Go statements, so that a sample which is switched off adds no lines for the marks to choose from. */
+function inOneLine(code: string): string {
+  return code
+    .trim()
+    .replaceAll(/(?<=\{)\n\s*|\n\s*(?=\})/g, ' ')
+    .replaceAll(/\n\s*/g, '; ');
+}
+
 /** The leader reads locally while its lease lasts. Each operation that commits in its term renews the lease. */
-const readUnderLease = `
+const readUnderLease = inOneLine(`
 if _, leads := kv.rf.GetState(); leads && op.Kind == "get" && time.Now().Before(leaseEnd) {
 	kv.mu.Lock()
 	reply.IsDone, reply.Value = true, kv.state.Values[op.Key]
@@ -19,20 +27,20 @@ defer func() {
 	if term, _ := kv.rf.GetState(); reply.IsDone && term == termAtStart {
 		leaseEnd = renewedEnd
 	}
-}()`;
+}()`);
 
 /** A Get commits a no-op in its place, and then reads locally. */
-const readAfterNoOp = `
+const readAfterNoOp = inOneLine(`
 if op.Kind == "get" {
 	kv.Perform(&Op{Sequence: -rand.Int()}, reply)
 	kv.mu.Lock()
 	reply.Value = kv.state.Values[op.Key]
 	kv.mu.Unlock()
 	return
-}`;
+}`);
 
 /** A handler responds to a request that its table shows as applied, without the log. */
-const respondFromTable = `
+const respondFromTable = inOneLine(`
 if has("responds-from-table") || has("dead-applier") {
 	kv.mu.Lock()
 	reply.IsDone = op.Clerk != 0 && op.Sequence <= kv.state.Latest[op.Clerk]
@@ -41,33 +49,13 @@ if has("responds-from-table") || has("dead-applier") {
 	if reply.IsDone {
 		return
 	}
-}`;
+}`);
 
-/** The goroutine that takes the snapshots reads the index after it has released the lock. */
-const snapshotWithLateIndex = `
-last := 0
-if has("reads-index-late") && maxraftstate >= 0 {
-	kv.bytesMax = -1
-	go func() {
-		for {
-			time.Sleep(50 * time.Millisecond)
-			if kv.rf.Size() < maxraftstate {
-				continue
-			}
-			data := new(bytes.Buffer)
-			kv.mu.Lock()
-			labgob.NewEncoder(data).Encode(kv.state)
-			kv.mu.Unlock()
-			kv.rf.Snapshot(last, data.Bytes())
-		}
-	}()
-}`;
-
-const copyTable = `
+const copyTable = inOneLine(`
 latest := map[int64]int{}
 for clerk, sequence := range kv.state.Latest {
 	latest[clerk] = sequence
-}`;
+}`);
 
 export const serviceSamples = {
   kvraft: [
@@ -143,7 +131,18 @@ export const serviceSamples = {
           'repeats-puts',
           'if op.Kind == "put" { kv.state.Latest[op.Clerk] = op.Sequence - 1 }',
         ),
-        ['for message := range applyCh {', `${snapshotWithLateIndex}\nfor message := range applyCh {`],
+        // The goroutine that takes the snapshots reads the index after it has released the lock.
+        [
+          'for message := range applyCh {',
+          `last := 0
+if has("reads-index-late") && maxraftstate >= 0 { kv.bytesMax = -1; go func() { for { time.Sleep(50 * time.Millisecond); if kv.rf.Size() < maxraftstate { continue }
+data := new(bytes.Buffer)
+kv.mu.Lock()
+labgob.NewEncoder(data).Encode(kv.state)
+kv.mu.Unlock()
+kv.rf.Snapshot(last, data.Bytes()) } }() }
+for message := range applyCh {`,
+        ],
         ['kv.apply(message)', 'kv.apply(message)\nlast = message.CommandIndex'],
         before('kv.restore(message', 'locks-twice', 'kv.mu.Lock()'),
         ['applied := make', `${respondFromTable}\napplied := make`],
@@ -174,7 +173,7 @@ kv.mu.Lock() }`,
         before(
           'snapshot := new',
           'snapshot-in-goroutine',
-          `${copyTable}\n${inGoroutine('state{kv.state.Values, latest}')}`,
+          `${copyTable}; ${inGoroutine('state{kv.state.Values, latest}')}`,
         ),
         before('applyCh := make', 'starts-empty', 'kv.restore(nil)'),
         before('snapshot := new', 'reads-length', 'kv.rf.Length()'),
