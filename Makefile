@@ -130,13 +130,11 @@ clean: ## remove dependencies, build output and stored runs; grades and your own
 
 ##@ More tests
 
-.PHONY: test-sim test-system test-soak
+.PHONY: test-sim test-system
 test-sim: $(TOOLS) ## run the tests that compute for long, mostly in virtual time; TESTS= FAILED=1 CHANGED=1 RESUME=1
 	@$(call run-tiers,sim)
 test-system: $(TOOLS) ## run the tests with real clusters, stores and browsers; variables as above
 	@$(call run-tiers,system)
-test-soak: $(TOOLS) ## run the tests of peripheral systems and installations, which CI leaves out; variables as above
-	@$(call run-tiers,soak)
 
 .PHONY: golden
 golden: $(TOOLS) ## rewrite the golden files; review every changed line before you commit

@@ -24,7 +24,7 @@ import {
 import { sampled, runsAll } from '../../lab/support/testing/sampled.ts';
 import { retryTest } from '../../lab/support/testing/retry-test.ts';
 
-for (const language of sampled(languages, (each) => stepwiseLanguages.includes(each)))
+for (const language of sampled(languages, (each) => [...stepwiseLanguages, 'go'].includes(each)))
   describeStarter(language, (applyUpTo) => {
     if (!stepwiseLanguages.includes(language)) {
       testWholeSolution(language, applyUpTo);

@@ -1,6 +1,6 @@
 /**
  * Checks that each known bug in a released Raft library has a description, and that its plan is valid.
- * `released.soak.test.ts` reproduces one of the bugs.
+ * `released.system.test.ts` reproduces one of the bugs.
  */
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';

@@ -1,16 +1,48 @@
 /** Scripted tests and the ready-made scenarios with real processes, with containers and with an adapter. */
-import { spawnSync } from 'node:child_process';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, test } from '@jest/globals';
+import { spawnSync } from 'node:child_process';
+import { afterAll, beforeAll, test, describe, expect } from '@jest/globals';
+import { retryIf, retryTest } from '../support/testing/retry-test.ts';
+import {
+  assertPassed,
+  runScenario,
+  type Scenario,
+  assertLinearizable,
+  scenarios,
+  startCluster,
+  type NodeSettings,
+} from './index.ts';
 import { isFailure } from '../check/check-result.ts';
 import { describeWithEngine } from '../hosts/docker/testing/test-engine.ts';
-import { assertLinearizable, scenarios, startCluster, type NodeSettings } from './index.ts';
-import { out, testScenarios } from './testdata/real-clusters-tests.ts';
 import { sampled } from '../support/testing/sampled.ts';
+
+/** A stall of the machine can depose a leader between two steps, so that a scenario misses its precondition. */
+const attemptsMax = 3;
+
+let out: string;
+beforeAll(async () => {
+  out = await mkdtemp(join(tmpdir(), 'raft-lab-testkit-'));
+});
+afterAll(() => rm(out, { recursive: true, force: true }));
 
 const describeEtcd = spawnSync('etcd', ['--version']).status === 0 ? describe : describe.skip;
 
-testScenarios(sampled(Object.values(scenarios)));
+test.each(sampled(Object.values(scenarios)))(
+  '$name passes with the reference node, and fails with $catches',
+  async (scenario) => {
+    const settings = { cluster: 'process', out } as const;
+    const result = await retryTest(attemptsMax, async () => {
+      const mutant = await runScenario(scenario, { ...settings, mutant: scenario.catches ?? '' });
+      retryIf(mutant.outcome !== 'failed', `the mutant's run was ${mutant.outcome}`);
+      const reference = await runScenario(scenario, settings);
+      retryIf(reference.outcome === 'inconclusive', 'inconclusive');
+      return reference;
+    });
+    assertPassed(result);
+  },
+);
 
 /** Uses every call that depends on the kind of cluster or on the adapter. Returns the run's folder. */
 async function runScript(settings: NodeSettings, statusPath: string): Promise<string> {

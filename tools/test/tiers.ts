@@ -1,7 +1,7 @@
 /** A test file's name gives its tier, and the tags in its first comment say what else it needs (CONTRIBUTING.md). */
 import { readFileSync } from 'node:fs';
 
-export const tiers = ['short', 'sim', 'system', 'soak'] as const;
+export const tiers = ['short', 'sim', 'system'] as const;
 export type Tier = (typeof tiers)[number];
 
 export function tierOf(file: string): Tier {

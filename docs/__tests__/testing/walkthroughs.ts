@@ -38,20 +38,20 @@ const results: readonly (readonly [RegExp, Omit<ShellCommand, 'command'>])[] = [
  */
 export const runElsewhere: Readonly<Record<string, RegExp>> = {
   '.ci/run': /^make test$/,
-  'examples/__tests__/released.soak.test.ts': /^make released /,
-  'examples/__tests__/sample-service.soak.test.ts': / --adapter |^go build /,
-  'lab/cli/__tests__/installed.soak.test.ts':
+  'examples/__tests__/released.system.test.ts': /^make released /,
+  'examples/__tests__/sample-service.system.test.ts': / --adapter |^go build /,
+  'lab/cli/__tests__/installed.system.test.ts':
     /^npm install --save-dev "\$LAB" |^npx jest$|raft-lab playground\b/,
-  'lab/teach/stages/course-tests-stage.soak.test.ts': / --stage course-tests /,
+  'lab/teach/stages/course-tests-stage.system.test.ts': / --stage course-tests /,
   'lab/cli/__tests__/ordinary-user-jepsen.system.test.ts': /^make jepsen$/,
-  'lab/cli/__tests__/queue.soak.test.ts': / --queue |_REDIS_PASSWORD=/,
+  'lab/cli/__tests__/queue.system.test.ts': / --queue |_REDIS_PASSWORD=/,
   'lab/cli/__tests__/serve.system.test.ts': /raft-lab serve$/,
   'lab/cli/__tests__/play.browser.system.test.ts': / --open$/,
   'lab/cli/shrink.system.test.ts': / --shrink$/,
   'docs/__tests__/tutorial.system.test.ts': /^\.\.\/raft-lab verify/,
-  'lab/cli/__tests__/slurm.soak.test.ts': / --slurm /,
+  'lab/cli/__tests__/slurm.system.test.ts': / --slurm /,
   'lab/teach/grade/outputs/outputs.test.ts': /\/autograder\//,
-  'lab/cli/__tests__/command-in-image.soak.test.ts': / --image /,
+  'lab/cli/__tests__/command-in-image.system.test.ts': / --image /,
 };
 
 function actionsIn(fence: Fence): Action[] {

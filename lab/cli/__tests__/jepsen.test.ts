@@ -1,6 +1,6 @@
 /**
  * Short end-to-end runs: six seconds of real nodes under power cuts. The reference node passes, and a mutant
- * is caught. `example-plans.soak.test.ts` has the other plans and mutants.
+ * is caught. `example-plans.system.test.ts` has the other plans and mutants.
  */
 import { readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';

@@ -2,14 +2,30 @@
  * Runs the lab's commands as a non-root user. Power cuts then use the recorder, and must
  * expose a node that never flushes. Without the recorder, a check that needs a power cut must not pass.
  */
-import { readdirSync, writeFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from '@jest/globals';
+import { readdirSync, writeFileSync, readFileSync } from 'node:fs';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
+import { storedCases, verifyCases } from '../../conformance/testdata/stored-cases.ts';
+import { shellWord } from '../../support/shell-word.ts';
+import { OrdinaryUser } from '../testdata/ordinary-user.ts';
 import { referenceCommand } from '../../hosts/reference-node.ts';
 import { inconclusiveExitCode } from '../exit-codes.ts';
-import { user, runCases } from '../testdata/ordinary-user-tests.ts';
 import { writeClass } from '../../teach/grade/testdata/write-class.ts';
+
+let user: OrdinaryUser;
+beforeAll(() => {
+  user = new OrdinaryUser();
+});
+afterAll(() => user[Symbol.dispose]());
+
+/** Runs test cases on real processes. `variables` are assignments to put before the command. */
+async function runCases(flags: readonly string[], variables = '') {
+  const out = `store/cases-${crypto.randomUUID()}`;
+  const words = verifyCases(...flags, '--cluster', 'process', '--out', out).map(shellWord);
+  const { exitCode } = await user.run(`${variables} ./raft-lab ${words.join(' ')}`);
+  return { exitCode, answers: storedCases(join(user.checkout, out)) };
+}
 
 const diskSkip = expect.objectContaining({
   reason: expect.stringContaining('power'),

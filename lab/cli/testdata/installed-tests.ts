@@ -1,4 +1,4 @@
-/** The tests that `installed.soak.test.ts` runs on each installation. */
+/** The tests that `installed.system.test.ts` runs on each installation. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';

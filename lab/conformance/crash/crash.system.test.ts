@@ -1,14 +1,47 @@
 /** Runs crash-point test cases against the Python node with deliberate bugs in its storage. */
-import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { readFile } from 'node:fs/promises';
 import { expect, test } from '@jest/globals';
 import { inconclusiveExitCode } from '../../cli/exit-codes.ts';
-import { raftLab } from '../../cli/testdata/command-line.ts';
+import { folder, raftLab } from '../../cli/testdata/command-line.ts';
 import { retryIf, retryTest } from '../../support/testing/retry-test.ts';
-import { withBug, correct, attemptsMax, runCase, bugs, testBugs } from './testdata/crash-tests.ts';
+import { storedCases } from '../testdata/stored-cases.ts';
 import { sampled } from '../../support/testing/sampled.ts';
 
-testBugs(sampled(bugs, (_, at) => at === 2));
+const withBug = (bug: string): string =>
+  `python3 ${join(import.meta.dirname, 'testdata/faulty_storage.py')} ${bug}`;
+const correct = withBug('Storage');
+/** A stall of the lab makes a failure inconclusive. */
+const attemptsMax = 3;
+
+async function runCase(command: string, testCase: string, ...more: readonly string[]) {
+  const cwd = await folder();
+  const { exitCode, stdout } = await raftLab(['verify', '--cmd', command, '--only', testCase, ...more], cwd);
+  retryIf(exitCode === inconclusiveExitCode, `inconclusive\n${stdout}`);
+  const [result] = storedCases(join(cwd, 'store'));
+  return { cwd, exitCode, stdout, result };
+}
+
+const bugs: [bug: string, testCase: string, call: RegExp][] = [
+  ['ReopensLogAsItIs', 'kill-before-flush', /^LOST: .*`log`/],
+  ['ReopensLogAsItIs', 'crash-in-append', /^TORN: .*`log`/],
+  ['IgnoresErrors', 'one-write-fails', /^FAULT: .*ENOSPC/],
+  ['IgnoresErrors', 'one-write-is-short', /^FAULT: .*`log`/],
+  ['RepeatsFailedWrite', 'one-write-fails-part-way', /^FAULT: .*ENOSPC/],
+  ['IgnoresErrors', 'one-flush-fails', /^FAULT: .*EIO/],
+];
+
+test.each(sampled(bugs, (_, at) => at === 2))('%s fails %s', (bug, testCase, call) =>
+  retryTest(attemptsMax, async () => {
+    expect(await runCase(withBug(bug), testCase)).toMatchObject({
+      exitCode: 1,
+      result: {
+        rule: 'crash-consistency',
+        crash: { calls: expect.arrayContaining([expect.stringMatching(call)]) },
+      },
+    });
+  }),
+);
 
 test('a failure is shown with its calls, and its reproducer fails until the bug is fixed', () =>
   retryTest(attemptsMax, async () => {

@@ -1,8 +1,9 @@
 /** Process clusters whose nodes run under the recorder. As root, the other tests of clusters use loop disks. */
+import { join, basename } from 'node:path';
 import { chmod, copyFile, mkdir, mkdtemp, readFile, readdir, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
+import { selectDisks } from '../testdata/select-disks.ts';
 import { NodeStartError } from '../../cluster/cluster.ts';
 import { RecorderLimit, RecorderSkip } from '../../disks/recording.ts';
 import { describeAsRoot } from '../testdata/as-root.ts';
@@ -13,11 +14,15 @@ import { createProcessCluster } from './process-cluster.ts';
 import { dataDirectoryIn, runDirectoryOf } from '../../os/run-directory.ts';
 import { saveSandboxSettings, strictSettings } from '../../os/sandbox/sandbox.ts';
 import { giveToSandboxUser } from '../../os/sandbox-user.ts';
-import { sourceOf } from './testdata/recorded-disks-tests.ts';
 import { leftoversOf } from '../testdata/leftovers.ts';
 import { testAdapterSupport } from '../testing/adapters.conformance.ts';
 import { describeCluster } from '../testing/cluster.conformance.ts';
 import { runsAll } from '../../support/testing/sampled.ts';
+
+selectDisks('recorder');
+
+const sourceOf = (name: string) =>
+  ({ kind: 'command', argv: [process.execPath, join(import.meta.dirname, '../testdata', name)] }) as const;
 
 test('the death of the recorder is a failure of the lab, not an exit of the node', async () => {
   const script = `grep TracerPid /proc/$$/status | tr -dc 0-9 >tracer; exec ${echoCommand}`;

@@ -1,20 +1,35 @@
 /** Tests the guard and the verdict of the fault `corrupt`, in virtual time. */
 import { expect, test } from '@jest/globals';
+import { isFailure } from '../../check/check-result.ts';
+import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
+import { withStorageFaults } from '../../formats/plan/generate/storage-faults.ts';
+import type { Plan, CorruptFault, Fault, Step } from '../../formats/plan/plan.ts';
+import { simulateReference, type SimOutcome } from '../sim-run.ts';
+import { realConditions as conditions } from '../world/conditions.ts';
 import { intolerance } from '../../check/damage.ts';
 import { judge } from '../../check/verdict.ts';
 import type { HistoryEvent } from '../../formats/history/history.ts';
-import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
-import type { CorruptFault, Fault, Plan, Step } from '../../formats/plan/plan.ts';
 import { stepNeeds } from '../../formats/plan/read-plan.ts';
 import { buildStory } from '../../explain/story/build-story.ts';
 import { ManualDriver } from '../../run/manual-driver.ts';
 import { run } from '../../run/run.ts';
 import { simClusterOptions } from '../world/cluster-options.ts';
-import { realConditions as conditions } from '../world/conditions.ts';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { referenceCluster } from '../reference/reference-program.ts';
-import { options, simulated, testSurvival } from '../testdata/damage-tests.ts';
 import { seeds } from '../../support/testing/sampled.ts';
+
+const options = {
+  seed: 1,
+  nodes: 3,
+  durationMs: 2_000,
+  kinds: [],
+  rate: 60,
+  concurrency: 6,
+  workload: 'mixed',
+} as const;
+
+const simulated = (plan: Plan): Promise<SimOutcome> =>
+  simulateReference(undefined, { plan, conditions, usesRpc: true });
 
 const base = generatePlan(options);
 const wipe: CorruptFault = { kind: 'corrupt', target: 'n2', how: 'wipe' };
@@ -97,4 +112,13 @@ test('a wrong value is blamed on the damage only if it follows the damage', asyn
   expect(after).toMatchObject({ headline: { en: intolerance }, rule: undefined });
 });
 
-testSurvival(seeds([1, 2], 100));
+test.each(seeds([1, 2], 100))(
+  'the reference node survives damage beside other faults, with seed %i',
+  async (seed) => {
+    const kinds = ['corrupt', 'kill', 'partition', 'power-cut'] as const;
+    const plain = generatePlan({ ...options, seed, nodes: 3 + 2 * (seed % 2), durationMs: 10_000, kinds });
+    const { judgement } = await simulated({ ...withStorageFaults(plain, kinds), workload: plain.workload });
+    expect(judgement.properties.filter(isFailure)).toEqual([]);
+    expect(judgement.facts.damaged.size).toBeGreaterThan(0);
+  },
+);

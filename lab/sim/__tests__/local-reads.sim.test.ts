@@ -1,5 +1,6 @@
 /** Tests runs and API checks of stores with local reads or appends, in virtual time. */
 import { expect, test } from '@jest/globals';
+import { localReaders, simulateStore, storeEpisode } from '../testdata/local-reads.ts';
 import type { Endpoint, EndpointRequest } from '../../adapters/endpoint.ts';
 import { judge } from '../../check/verdict.ts';
 import { checksOfSystems } from '../../conformance/api/catalogue.ts';
@@ -13,11 +14,29 @@ import { mutantNamed } from '../../support/mutants.ts';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { referenceCluster } from '../reference/reference-program.ts';
 import { simulateReference } from '../sim-run.ts';
-import { testLocalReaders } from '../testdata/local-reads-tests.ts';
-import { localReaders, simulateStore } from '../testdata/local-reads.ts';
 import { realConditions } from '../world/conditions.ts';
 import { asStore } from '../testdata/as-store.ts';
 import { seeds } from '../../support/testing/sampled.ts';
+
+/** An episode may prove nothing, for example if too few of its operations succeed. */
+const undecidedShareMax = 0.02;
+
+function testLocalReaders(seeds: readonly number[]): void {
+  test(`${seeds.length} episodes from seed ${seeds[0]} accuse no node that declares its local reads`, async () => {
+    const open: { seed: number; verdict: string; message: string | undefined }[] = [];
+    for (const seed of seeds) {
+      const localReads = seed % 3 === 0 ? 'followers' : 'all';
+      const { verdict, finding } = await simulateStore(
+        localReaders[localReads],
+        storeEpisode(seed),
+        localReads,
+      );
+      if (verdict !== 'pass') open.push({ seed, verdict, message: finding?.message });
+    }
+    expect(open.filter(({ verdict }) => verdict !== 'undecided')).toEqual([]);
+    expect(open.slice(undecidedShareMax * seeds.length)).toEqual([]);
+  });
+}
 
 const base = generatePlan({ seed: 1, nodes: 3, durationMs: 1_000, kinds: [], rate: 20 });
 const planOf = (text: string) => scenarioPlan(text, 'a.scenario', base);

@@ -3,15 +3,16 @@ import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { expect, test } from '@jest/globals';
 import { withNeeded } from '@raft-lab/node/variants/variants.ts';
-import { variants, randomVariants } from '../../support/variants.ts';
+import { randomVariants, variants } from '../../support/variants.ts';
 import { withVariants } from '../reference/changed-node.ts';
+import { simulate, simulateReference } from '../sim-run.ts';
 import { checkCapture, type NodeEvent } from '../../check/invariants/messages/check-capture.ts';
 import { planSchema } from '../../formats/plan/plan.ts';
 import { readPlan } from '../../formats/plan/read-plan.ts';
 import { generateSimRun, searchSetup } from '../sim-plan.ts';
-import { simulate, simulateReference } from '../sim-run.ts';
-import { combined, testCombinations } from '../testdata/variants-tests.ts';
 import { seeds } from '../../support/testing/sampled.ts';
+
+const combined = { nodes: 5, durationMs: 12_000, rate: 30 };
 
 const short = { nodes: 3, durationMs: 6_000, rate: 30 };
 /** The number of seeds to try. It is generous, because some variants differ only in rare situations. */
@@ -65,7 +66,27 @@ test.each(variants.map(({ name }) => name).filter((name) => !testedDirectly.incl
   },
 );
 
-testCombinations(seeds([1], 20), seeds([21], 12));
+test.each(seeds([1], 20))(
+  'combination %i keeps every invariant on a faulty network and faulty disks',
+  async (seed) => {
+    const { finding } = await simulate({ seed, ...combined }, withVariants(randomVariants(seed)));
+    expect(finding).toBeUndefined();
+  },
+);
+
+test.each(seeds([21], 12))(
+  'combination %i passes the checks of a black-box run, with captured messages and traces',
+  async (seed) => {
+    const options = { seed, ...combined, blackBox: true, captured: true, traced: true };
+    const { judgement } = await simulate(options, withVariants(randomVariants(seed)));
+    // A run this short may miss a planned fault, which leaves `coverage` inconclusive.
+    const checked = judgement.properties.filter(({ name }) => name !== 'coverage');
+    expect(checked.filter(({ outcome }) => outcome !== 'passed')).toEqual([]);
+    expect(checked.filter(({ outcome }) => outcome === 'passed').map(({ name }) => name)).toEqual(
+      expect.arrayContaining(['linearizable', 'messages']),
+    );
+  },
+);
 
 test('a heartbeat with the term of a snapshot does not accuse its leader of a lost entry', async () => {
   const node = withVariants(['heartbeats-beside-snapshot', 'snapshots-often']);

@@ -42,7 +42,7 @@ export function serveSite(): ServedSite {
     await writeFile(join(root, 'playground.html'), await playgroundPage());
     const pyodide = express.static(findPyodide() ?? '');
     const app = express()
-      // The language service and the live cluster would cost each test seconds. `editing.browser.soak.test.ts` has them.
+      // The language service and the live cluster would cost each test seconds. `editing.browser.system.test.ts` has them.
       .get(/type-worker/, (_, response) => void response.sendStatus(404))
       .use(({ path }, _, next) => {
         site.served.push(path);
