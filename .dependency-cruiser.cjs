@@ -36,7 +36,7 @@ const sublayers = {
     'crash',
     'cases',
     'steps',
-    'runner',
+    'fixture',
     'reproducer',
     'report',
     'shrink',
@@ -162,7 +162,7 @@ module.exports = {
         path: [
           '^lab/results/(run-store/run-into|report/write-reports)\\.ts$',
           '^lab/run/run\\.ts$',
-          '^lab/conformance/(api/(cluster-fixture|shared-cluster)|runner/node-fixture|reproducer/replay)\\.ts$',
+          '^lab/conformance/(api/(cluster-fixture|shared-cluster)|fixture/real-time-fixture|reproducer/replay)\\.ts$',
           '^lab/teach/sim/(simulator/program-cases|program/simulate-program)\\.ts$',
           '^lab/(stages/testbed/real|sim/stages/virtual)-host\\.ts$',
           '^lab/hosts/choose-cluster\\.ts$',

@@ -1,13 +1,13 @@
 /** Runs the test cases against a mutant in virtual time, and generates bench/results/rules-power.md. */
 import type { NamedMutant } from '../../lab/support/mutants.ts';
-import { failedCases } from '../../lab/conformance/runner/suite-result.ts';
+import { failedCases } from '../../lab/conformance/fixture/suite-result.ts';
 import { allCases } from '../../lab/conformance/cases/all-cases.ts';
 import { reportsInMarkdown, reportsOfRule } from '../../lab/check/rules/bug-reports.ts';
 import { raftRuleNames, raftRules, describeRule } from '../../lab/check/rules/rules.ts';
 import { runCasesInVirtualTime } from '../../lab/sim/conformance.ts';
 import { markdownPage, markdownTable, type MarkdownBlock } from '../support/markdown-table.ts';
 import { unobservableMutants } from './out-of-reach.ts';
-import { findingsOf } from '../../lab/conformance/runner/findings.ts';
+import { findingsOf } from '../../lab/conformance/fixture/findings.ts';
 
 const seed = 1;
 

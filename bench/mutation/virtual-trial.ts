@@ -1,7 +1,7 @@
 /** Runs the `VirtualTask` in its argument, and prints the result. It is a process because a mutant may never return. */
 import { readFileSync } from 'node:fs';
 import { casesWithoutCrashPoints } from '../../lab/conformance/cases/all-cases.ts';
-import { caseKind } from '../../lab/conformance/runner/expected-results.ts';
+import { caseKind } from '../../lab/conformance/fixture/expected-results.ts';
 import { runChecks } from '../../lab/stages/checks/run-checks.ts';
 import { violationOf } from '../../lab/sim/simulator/shrink-plan.ts';
 import { loadGoProgram } from '../../lab/teach/sim/go/go-program.ts';

@@ -5,10 +5,10 @@
 import { failedCheck, type CheckResult, type Outcome } from '../../lab/check/check-result.ts';
 import { allCases } from '../../lab/conformance/cases/all-cases.ts';
 import type { CheckName } from '../../lab/conformance/harness/outcome.ts';
-import { NodeNotTestable } from '../../lab/conformance/runner/node-not-testable.ts';
-import { runCasesOn } from '../../lab/conformance/runner/case-batches.ts';
-import type { TestResult } from '../../lab/conformance/runner/test-result.ts';
-import { TestRunner } from '../../lab/conformance/runner/test-runner.ts';
+import { NodeNotTestable } from '../../lab/conformance/fixture/node-not-testable.ts';
+import { runCasesOn } from '../../lab/conformance/fixture/case-batches.ts';
+import type { CaseResult } from '../../lab/conformance/fixture/case-result.ts';
+import { CaseFixture } from '../../lab/conformance/fixture/case-fixture.ts';
 import { asOneCheck } from '../../lab/stages/selection/one-check.ts';
 import { violationOf } from '../../lab/sim/simulator/shrink-plan.ts';
 import { searchPlan } from '../../lab/formats/plan/generate/plan-shape.ts';
@@ -98,14 +98,14 @@ async function reduce(
 async function runCases(
   { seed, cases }: Trial,
   mutant: ChangedNode,
-): Promise<readonly (CheckResult | TestResult<CheckName>)[]> {
+): Promise<readonly (CheckResult | CaseResult<CheckName>)[]> {
   const target = { open: simulatedSingleNode({ seed, mutant }) };
   const handwritten = allCases.filter(({ name }) => cases.includes(name));
-  const results: TestResult<CheckName>[] = [];
+  const results: CaseResult<CheckName>[] = [];
   try {
     if (handwritten.length > 0) {
-      await using runner = new TestRunner(target);
-      await runCasesOn(runner, handwritten, { onResult: (result) => results.push(result) });
+      await using fixture = new CaseFixture(target);
+      await runCasesOn(fixture, handwritten, { onResult: (result) => results.push(result) });
     }
   } catch (error) {
     if (!(error instanceof NodeNotTestable)) throw error;

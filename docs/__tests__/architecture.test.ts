@@ -45,7 +45,7 @@ const planted: Record<string, { file: string; imports: string }> = {
   },
   'entry-points-test-only-through-stages': {
     file: 'lab/testkit/x.ts',
-    imports: '../conformance/runner/node-fixture.ts',
+    imports: '../conformance/fixture/real-time-fixture.ts',
   },
   'verdicts-never-touch-a-cluster': { file: 'lab/results/report/x.ts', imports: '../../run/a.ts' },
   'grades-never-touch-a-cluster': { file: 'lab/teach/grade/score/x.ts', imports: '../../../run/a.ts' },
@@ -63,7 +63,7 @@ const otherFiles: Record<string, string> = {
   'lab/teach/grade/main.ts': '',
   'lab/teach/sim/simulator/main.ts': '',
   'lab/teach/grade/score/y.ts': '',
-  'lab/conformance/runner/node-fixture.ts': '',
+  'lab/conformance/fixture/real-time-fixture.ts': '',
   'lab/formats/history/main.ts': '',
   'lab/results/serve/main.ts': '',
   'lab/conformance/stages/main.ts': '',

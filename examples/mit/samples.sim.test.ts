@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
 import { allCases } from '../../lab/conformance/cases/all-cases.ts';
-import { findingsOf } from '../../lab/conformance/runner/findings.ts';
-import type { TestResult } from '../../lab/conformance/runner/test-result.ts';
+import { findingsOf } from '../../lab/conformance/fixture/findings.ts';
+import type { CaseResult } from '../../lab/conformance/fixture/case-result.ts';
 import { unsupportedDesign } from '../../lab/formats/history/limits.ts';
 import { searchPlan } from '../../lab/formats/plan/generate/plan-shape.ts';
 import { gradedCases } from '../../lab/teach/grade/testdata/graded-cases.ts';
@@ -40,7 +40,7 @@ describeWithWasm()('a solution', () => {
     names: string,
     caseName: string,
     locate?: typeof locateCaseFailure,
-  ): Promise<TestResult> {
+  ): Promise<CaseResult> {
     const cases = allCases.filter(({ name }) => name === caseName);
     const [result] = await Promise.all(
       cases.map(programCases(programWith(names), new AbortController().signal, locate)),
@@ -226,7 +226,7 @@ describeWithWasm()('a solution', () => {
   async function withinBudget(
     sample: string,
     max: { testCase: number; suite: number },
-  ): Promise<TestResult[]> {
+  ): Promise<CaseResult[]> {
     const program = programWith(sample);
     const cases = allCases.filter(({ name }) => name === 'one-vote');
     const [{ signal }, work] = [new AbortController(), new SuiteWork(program, max)];

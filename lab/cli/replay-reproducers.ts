@@ -5,7 +5,7 @@ import { describeNode, type NodeOptions, type NodeSpec } from '../cluster/node-s
 import { renderReplay, renderSteps } from '../conformance/report/render-reproducer.ts';
 import { caseNamed } from '../conformance/reproducer/replay-case.ts';
 import { readReproducer, type Reproducer } from '../conformance/reproducer/reproducer.ts';
-import { compareSuite } from '../conformance/runner/expected-results.ts';
+import { compareSuite } from '../conformance/fixture/expected-results.ts';
 import { absentPeers } from '../conformance/steps/absent-peers.ts';
 import { openResultsFolder } from '../hosts/project/own-folders.ts';
 import { comparisonLines, comparisonRows } from '../results/report/comparison.ts';

@@ -7,7 +7,7 @@ import { describeSteps } from '../conformance/report/describe-steps.ts';
 import { notTestableScreen } from '../conformance/report/case-screen.ts';
 import { caseNamed } from '../conformance/reproducer/replay-case.ts';
 import { checkNameSchema, scenarioOfCase, writeReproducer } from '../conformance/reproducer/reproducer.ts';
-import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
+import { NodeNotTestable } from '../conformance/fixture/node-not-testable.ts';
 import { failedRun } from '../conformance/shrink/failed-run.ts';
 import { describeNoReproducer, type NoReproducer } from '../conformance/shrink/no-reproducer.ts';
 import {

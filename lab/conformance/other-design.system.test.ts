@@ -8,10 +8,10 @@ import { expect, test } from '@jest/globals';
 import { nodeSpec } from '../cluster/node-spec.ts';
 import { buildNode } from '../prepare/build-node.ts';
 import { allCases, casesWithoutCrashPoints } from './cases/all-cases.ts';
-import { failedCases } from './runner/suite-result.ts';
+import { failedCases } from './fixture/suite-result.ts';
 import { runChecks } from '../stages/checks/run-checks.ts';
-import { caseKind } from './runner/expected-results.ts';
-import { nodeFixture } from './runner/node-fixture.ts';
+import { caseKind } from './fixture/expected-results.ts';
+import { realTimeFixture } from './fixture/real-time-fixture.ts';
 import { concludedCases, terminalOf } from './testdata/concluded.ts';
 import { sampled, runsAll } from '../support/testing/sampled.ts';
 
@@ -29,7 +29,7 @@ function testVariants(...rows: [variant: string, cases: typeof allCases][]): voi
     async (variant, cases) => {
       const command = `python3 ${join(import.meta.dirname, 'testdata/other-design.py')} ${variant}`;
       const node = await buildNode(nodeSpec({ cluster: 'process', cmd: command }));
-      const results = await runChecks(caseKind, cases, nodeFixture(node));
+      const results = await runChecks(caseKind, cases, realTimeFixture(node));
       expect(failedCases(results).map((result) => terminalOf(concludedCases([result])))).toEqual([]);
       expect(results.filter(({ outcome }) => outcome === 'passed').length).toBeGreaterThan(
         passedShareMin * cases.length,

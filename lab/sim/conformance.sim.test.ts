@@ -12,7 +12,7 @@ import { Registers } from '@raft-lab/node/registers/registers.ts';
 import { casesWithoutCrashPoints, selectCases } from '../conformance/cases/all-cases.ts';
 import type { Harness } from '../conformance/harness/harness.ts';
 import { heartbeatMs } from '../conformance/harness/settings.ts';
-import { exitCodeOfCases, failedCases } from '../conformance/runner/suite-result.ts';
+import { exitCodeOfCases, failedCases } from '../conformance/fixture/suite-result.ts';
 import { mutantNamed } from '../support/mutants.ts';
 import { runCasesInVirtualTime } from './conformance.ts';
 import { bugReports } from './testdata/bug-reports/bug-reports.ts';

@@ -6,9 +6,9 @@ import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { allCases } from '../conformance/cases/all-cases.ts';
 import type { TestCase } from '../conformance/harness/test-case.ts';
-import { runCasesOn, type CaseBatchOptions } from '../conformance/runner/case-batches.ts';
-import type { TestResult } from '../conformance/runner/test-result.ts';
-import { TestRunner, type TestTarget } from '../conformance/runner/test-runner.ts';
+import { runCasesOn, type CaseBatchOptions } from '../conformance/fixture/case-batches.ts';
+import type { CaseResult } from '../conformance/fixture/case-result.ts';
+import { CaseFixture, type CaseTarget } from '../conformance/fixture/case-fixture.ts';
 import type { RunOptions } from '../stages/checks/run-checks.ts';
 import { singleNodeOptions } from './cluster/sim-cluster.ts';
 import { referenceCluster } from './reference/reference-program.ts';
@@ -21,7 +21,7 @@ interface SimulatedNode {
 }
 
 interface VirtualSuiteOptions
-  extends SimulatedNode, CaseBatchOptions, RunOptions<TestResult>, Omit<TestTarget, 'open'> {
+  extends SimulatedNode, CaseBatchOptions, RunOptions<CaseResult>, Omit<CaseTarget, 'open'> {
   /** All test cases by default. */
   readonly cases?: readonly TestCase[];
 }
@@ -30,7 +30,7 @@ interface VirtualSuiteOptions
  * Returns a factory for simulated clusters in which only the node under test runs. The harness fakes its
  * peers.
  */
-export function simulatedSingleNode({ seed, mutant, wrapCluster }: SimulatedNode): TestTarget['open'] {
+export function simulatedSingleNode({ seed, mutant, wrapCluster }: SimulatedNode): CaseTarget['open'] {
   return (settings) => {
     const cluster = referenceCluster({
       ...singleNodeOptions(settings, seed),
@@ -41,8 +41,8 @@ export function simulatedSingleNode({ seed, mutant, wrapCluster }: SimulatedNode
   };
 }
 
-export async function runCasesInVirtualTime(options: VirtualSuiteOptions): Promise<readonly TestResult[]> {
+export async function runCasesInVirtualTime(options: VirtualSuiteOptions): Promise<readonly CaseResult[]> {
   const { cases = allCases, labSyncsWrites, stalls } = options;
-  await using runner = new TestRunner({ open: simulatedSingleNode(options), labSyncsWrites, stalls });
-  return await runCasesOn(runner, cases, options);
+  await using fixture = new CaseFixture({ open: simulatedSingleNode(options), labSyncsWrites, stalls });
+  return await runCasesOn(fixture, cases, options);
 }

@@ -2,7 +2,7 @@
 import { describeNode } from '../cluster/node-spec.ts';
 import { renderReplay, renderSteps } from '../conformance/report/render-reproducer.ts';
 import { readReproducer } from '../conformance/reproducer/reproducer.ts';
-import { compareSuite } from '../conformance/runner/expected-results.ts';
+import { compareSuite } from '../conformance/fixture/expected-results.ts';
 import { replayStage } from '../conformance/stages/replay-stage.ts';
 import { countExpected } from '../stages/result.ts';
 import { printComparison } from './print-comparison.ts';

@@ -4,7 +4,7 @@ import { describeNode } from '../cluster/node-spec.ts';
 import { selectCases } from '../conformance/cases/all-cases.ts';
 import { comparisonLines } from '../results/report/comparison.ts';
 import { notTestedIn } from '../stages/stage-lines.ts';
-import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
+import { NodeNotTestable } from '../conformance/fixture/node-not-testable.ts';
 import { conformanceStage } from '../conformance/stages/conformance-stage.ts';
 import type { CaseRun } from '../conformance/stages/evidence.ts';
 import type { StageResult } from '../stages/result.ts';

@@ -1,6 +1,6 @@
 /**
  * The crash-point test cases (docs/reference/crash-points.md). Each records the node's file operations during some
- * scripts. `runner/run-crash-case.ts` then restarts the node on the directories that a power cut could leave.
+ * scripts. `fixture/run-crash-case.ts` then restarts the node on the directories that a power cut could leave.
  */
 import { afterRestart } from '../harness/actions.ts';
 import type { CrashPlan } from '../harness/crash-plan.ts';

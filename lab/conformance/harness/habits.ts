@@ -1,5 +1,5 @@
 /**
- * Probes for legal habits of a node that the fake peers must adapt to. These probes take seconds, so the runner
+ * Probes for legal habits of a node that the fake peers must adapt to. These probes take seconds, so the fixture
  * uses them only after a test case did not pass.
  */
 import { waitForElection } from './actions.ts';

@@ -95,7 +95,7 @@ export function advice(
 }
 
 /**
- * Like `violation`, for a violation that is certain whatever the order and timing of messages. The runner
+ * Like `violation`, for a violation that is certain whatever the order and timing of messages. The fixture
  * reports such a violation without confirming it in a second run.
  */
 export function provenViolation(
@@ -213,7 +213,7 @@ export function unmappedMessage(error: Error): Skipped {
 }
 
 /**
- * Skips a test case in which the node never had the opportunity to violate the rule. The runner retries such
+ * Skips a test case in which the node never had the opportunity to violate the rule. The fixture retries such
  * a test case.
  */
 export function noEvidence(reason: string): Skipped {

@@ -1,4 +1,4 @@
-/** A test case is a function of a `Harness`, plus the metadata that the runner and the reports need. */
+/** A test case is a function of a `Harness`, plus the metadata that the fixture and the reports need. */
 import type { Impact } from '../../check/rules/impacts.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { InputKind } from '../../cluster/cluster.ts';
@@ -67,11 +67,11 @@ export interface TestCase<Rule extends CheckName = RaftRuleName> {
    */
   readonly profile?: ProfileRequest;
   /**
-   * Set for a crash-point test case, which the runner runs in several parts (`runner/run-crash-case.ts`). Its
+   * Set for a crash-point test case, which the fixture runs in several parts (`fixture/run-crash-case.ts`). Its
    * `run` starts the node itself.
    */
   readonly crashPlan?: CrashPlan;
-  /** True if `run` ends with its own final checks, which replace those of the runner. */
+  /** True if `run` ends with its own final checks, which replace those of the fixture. */
   readonly hasOwnFinalChecks?: true;
   /**
    * Runs the test case. Throws `ViolationError` if the node violates a rule, `Inconclusive` if a precondition

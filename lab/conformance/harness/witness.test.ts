@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { sourcesOf } from '../../check/invariants/testdata/deciders.ts';
 import { Untranslatable } from '../../adapters/protocols/peer-protocol.ts';
 import { runCasesInVirtualTime } from '../../sim/conformance.ts';
-import { exitCodeOfCases } from '../runner/suite-result.ts';
+import { exitCodeOfCases } from '../fixture/suite-result.ts';
 import { carriesEntries } from './calls.ts';
 import * as must from './must.ts';
 import { advice, Inconclusive } from './outcome.ts';

@@ -6,8 +6,8 @@ import { NodeStartError } from '../../cluster/cluster.ts';
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
 import { renderFailure, screenLines } from '../../results/report/render-failure.ts';
 import { caseNamed } from '../reproducer/replay-case.ts';
-import { NodeNotTestable } from '../runner/node-not-testable.ts';
-import { preconditionNotMet, type FailedResult, type TestResult } from '../runner/test-result.ts';
+import { NodeNotTestable } from '../fixture/node-not-testable.ts';
+import { preconditionNotMet, type CaseFailure, type CaseResult } from '../fixture/case-result.ts';
 import { examinedOf } from '../testdata/examined.ts';
 import { saveOutput } from './case-output.ts';
 import { caseScreen, notTestableScreen } from './case-screen.ts';
@@ -24,7 +24,7 @@ const transcript = Array.from({ length: 100 }, (_, atMs) =>
 );
 const testCase = caseNamed('one-vote');
 const evidence = { rule: testCase.rule, expected: '<expected>', seen: '<seen>', transcript, output };
-const failed: FailedResult = {
+const failed: CaseFailure = {
   ...evidence,
   name: testCase.name,
   testCase,
@@ -39,7 +39,7 @@ const examined = examinedOf({ peerMessages: 1 });
 const noHost = { reason: 'the test starts no node', remedy: '' };
 const testbed: Testbed = { node: commandNode('node'), real: noHost, virtual: noHost };
 
-async function suiteScreen(folder: string, results: TestResult[]): Promise<FailureScreen | undefined> {
+async function suiteScreen(folder: string, results: CaseResult[]): Promise<FailureScreen | undefined> {
   const context = { out: folder, signal: new AbortController().signal };
   const options = { folder, cases: results.map((result) => result.testCase) };
   const { screen } = await concludeCases(testbed, context, options, { results, simulated: new Set(), ms: 1 });

@@ -10,9 +10,9 @@ import {
   type ScreenStep,
 } from '../../results/report/failure-screen.ts';
 import type { CheckName } from '../harness/outcome.ts';
-import type { CaseGroup } from '../runner/findings.ts';
-import type { NodeNotTestable } from '../runner/node-not-testable.ts';
-import { failureHeadline, stuckHeadline, type UnmetResult } from '../runner/test-result.ts';
+import type { CaseGroup } from '../fixture/findings.ts';
+import type { NodeNotTestable } from '../fixture/node-not-testable.ts';
+import { failureHeadline, stuckHeadline, type UnmetResult } from '../fixture/case-result.ts';
 import { withCaseOutput } from './case-output.ts';
 import { provenRuleRows, reportsOf, ruleRows } from './describe-failure.ts';
 import { transcriptSteps } from './transcript-lines.ts';

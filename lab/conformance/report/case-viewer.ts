@@ -21,8 +21,8 @@ import {
   isDeviation,
   stuckHeadline,
   type CrashReport,
-  type TestResult,
-} from '../runner/test-result.ts';
+  type CaseResult,
+} from '../fixture/case-result.ts';
 import { exceptionUnlessQuoted } from './case-exception.ts';
 import { caseCaptions, type CaseEnding } from './case-captions.ts';
 import { renderTranscript } from './transcript-lines.ts';
@@ -37,7 +37,7 @@ const texts = {
 } as const;
 
 /** Returns the view of one result as a self-contained page. */
-export function caseViewerPage(result: TestResult<CheckName>): string {
+export function caseViewerPage(result: CaseResult<CheckName>): string {
   const { outcome, testCase, output } = result;
   const verdict = outcome === 'passed' ? 'pass' : result.outcome === 'failed' ? 'fail' : 'undecided';
   const printed = output === undefined ? nothing : folded(`What ${realNode} printed`, output);
@@ -55,7 +55,7 @@ interface CaseAdditions {
 }
 
 export function caseViewer(
-  result: TestResult<CheckName>,
+  result: CaseResult<CheckName>,
   { link, heading = nothing, rows = [], output = nothing }: CaseAdditions,
 ): Markup {
   const { testCase, crash, transcript } = result;
@@ -71,11 +71,11 @@ export function caseViewer(
   });
 }
 
-export function caseHeadline(result: TestResult<CheckName>): Text {
+export function caseHeadline(result: CaseResult<CheckName>): Text {
   return headlineOf({ ...result, headline: untranslated(describeOutcome(result)) });
 }
 
-function describeOutcome(result: TestResult<CheckName>): string {
+function describeOutcome(result: CaseResult<CheckName>): string {
   switch (result.outcome) {
     case 'passed':
       return `The test case ${result.name} passed`;
@@ -89,7 +89,7 @@ function describeOutcome(result: TestResult<CheckName>): string {
   }
 }
 
-function caseView(result: TestResult<CheckName>): ViewerContent {
+function caseView(result: CaseResult<CheckName>): ViewerContent {
   const recording = 'recording' in result ? result.recording : undefined;
   return {
     captions: caseCaptions(result.transcript, endingOf(result), recording),
@@ -102,12 +102,12 @@ function caseView(result: TestResult<CheckName>): ViewerContent {
 }
 
 /** A location without an excerpt would only repeat the position of the exception. */
-function locationOf(result: TestResult<CheckName>): SourceLocation | undefined {
+function locationOf(result: CaseResult<CheckName>): SourceLocation | undefined {
   const location = 'location' in result ? result.location : undefined;
   return location?.excerpt.length === 0 ? undefined : location;
 }
 
-function endingOf(result: TestResult<CheckName>): CaseEnding | undefined {
+function endingOf(result: CaseResult<CheckName>): CaseEnding | undefined {
   const atMs = result.ms;
   if (result.outcome === 'inconclusive') {
     const sentence = `The test case stops waiting for "${result.precondition}".`;
@@ -121,7 +121,7 @@ function endingOf(result: TestResult<CheckName>): CaseEnding | undefined {
   return { mark, isMessage: isTimeout !== true, atMs, sentence };
 }
 
-function sidesOf(result: TestResult<CheckName>): ViewerNote[] {
+function sidesOf(result: CaseResult<CheckName>): ViewerNote[] {
   const { testCase } = result;
   const rule = 'provenRule' in result ? result.provenRule : undefined;
   const side = (heading: ViewerNote['heading'], text: string): ViewerNote => ({

@@ -4,7 +4,7 @@ import { describeRule, type RaftRuleName } from '../../check/rules/rules.ts';
 import type { Row } from '../../results/report/failure-screen.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
-import { failureHeadline, type DeviationResult } from '../runner/test-result.ts';
+import { failureHeadline, type DeviationResult } from '../fixture/case-result.ts';
 
 /** Returns the proven rule, or else the kind of failure. */
 export function titleOf({ provenRule, isCrash, isTimeout }: DeviationResult<CheckName>): string {

@@ -1,7 +1,7 @@
 /** Renders a reproducer and the result of its replay for the terminal. */
 import { describeExamined } from '../../support/check-outcome.ts';
 import type { CheckName } from '../harness/outcome.ts';
-import type { TestResult } from '../runner/test-result.ts';
+import type { CaseResult } from '../fixture/case-result.ts';
 import type { ReproducerScript } from '../steps/steps.ts';
 import { describeSteps } from './describe-steps.ts';
 
@@ -14,7 +14,7 @@ export function renderSteps({ steps }: Pick<ReproducerScript, 'steps'>): string 
 }
 
 /** Formats the outcome of a replay in a few words. `caseScreen` has the evidence of a failure. */
-export function renderReplay(result: TestResult<CheckName>, ms: number, isExpected = false): string {
+export function renderReplay(result: CaseResult<CheckName>, ms: number, isExpected = false): string {
   const duration = `(${(ms / msPerSecond).toFixed(1)} s)`;
   switch (result.outcome) {
     case 'passed':

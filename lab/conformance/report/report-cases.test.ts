@@ -9,14 +9,14 @@ import { checksPage } from '../../stages/checks/checks-page.ts';
 import { notTestedIn } from '../../stages/stage-lines.ts';
 import { countCrashPoints } from './crash-point-counts.ts';
 import { caseFormat } from './report-cases.ts';
-import { exitCodeOfCases } from '../runner/suite-result.ts';
+import { exitCodeOfCases } from '../fixture/suite-result.ts';
 import {
   failureHeadline,
   preconditionNotMet,
   skippedOutcome,
   type PassedOrSkipped,
-  type TestResult,
-} from '../runner/test-result.ts';
+  type CaseResult,
+} from '../fixture/case-result.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 import { allCases, selectCases } from '../cases/all-cases.ts';
@@ -24,7 +24,7 @@ import { examinedOf } from '../testdata/examined.ts';
 import { sectionOf } from './sections.ts';
 import { casesJunit, casesPage, concludedCases, jsonOf, terminalOf } from '../testdata/concluded.ts';
 
-const resultsOf = (name: string, result: PassedOrSkipped): TestResult[] =>
+const resultsOf = (name: string, result: PassedOrSkipped): CaseResult[] =>
   selectCases(name).map((testCase) => ({ name: testCase.name, testCase, ms: 1, transcript: [], ...result }));
 
 const skip = withoutDiskFaults('no root');
@@ -62,7 +62,7 @@ test('a run in which nothing passed is inconclusive', () => {
   expect(casesPage(skipped)).toMatch(/<h1[^>]*>Inconclusive/);
 });
 
-const allPassed = allCases.map((testCase): TestResult => ({
+const allPassed = allCases.map((testCase): CaseResult => ({
   name: testCase.name,
   testCase,
   ms: 1,
@@ -84,7 +84,7 @@ test('the page opens with the section of a failure, lists the failure first, and
     stepsRun: 1,
   } as const;
   const name = 'repeated-request-once';
-  const results = allPassed.map((result): TestResult =>
+  const results = allPassed.map((result): CaseResult =>
     result.testCase.name === name
       ? { ...result, ...violation, outcome: 'failed', concern: 'safety', evidence: [] }
       : result,
@@ -151,7 +151,7 @@ test('the wording of the terminal output', () => {
   } as const;
   const skipped = { reason: '<reason>', remedy: '<remedy>' };
   const unmet = preconditionNotMet('<precondition>', '<seen>');
-  const results: TestResult[] = [
+  const results: CaseResult[] = [
     { ...common, name: 'a', testCase: testCase('a'), outcome: 'passed', examined },
     {
       ...failure,

@@ -8,16 +8,16 @@ import type { Finding } from '../../stages/result.ts';
 import { casesFormat } from '../../stages/stage-junit.ts';
 import { markup, nothing } from '../../support/escape.ts';
 import type { CheckName } from '../harness/outcome.ts';
-import { caseKind, newFindings } from '../runner/expected-results.ts';
-import type { CaseGroup } from '../runner/findings.ts';
+import { caseKind, newFindings } from '../fixture/expected-results.ts';
+import type { CaseGroup } from '../fixture/findings.ts';
 import {
   asCheck,
   failureHeadline,
   isDeviation,
   isUnmetCase,
-  type FailedResult,
-  type TestResult,
-} from '../runner/test-result.ts';
+  type CaseFailure,
+  type CaseResult,
+} from '../fixture/case-result.ts';
 import { outputLink } from './case-output.ts';
 import { caseScreen, findingScreen, type CaseLinks } from './case-screen.ts';
 import { callList, caseHeadline, caseViewer } from './case-viewer.ts';
@@ -34,21 +34,21 @@ export const caseFormat: ReportFormat = {
 };
 
 /** Returns the page that explains what a test case is about. */
-export type LessonOf = (result: TestResult) => ViewerLink | undefined;
+export type LessonOf = (result: CaseResult) => ViewerLink | undefined;
 
 interface CaseReportOptions {
   readonly expected?: ExpectedFailures | undefined;
-  readonly linksOf?: (result: TestResult) => CaseLinks;
+  readonly linksOf?: (result: CaseResult) => CaseLinks;
   readonly lessonOf?: LessonOf | undefined;
 }
 
 export function ranCases(
-  results: readonly TestResult[],
+  results: readonly CaseResult[],
   { expected, linksOf = () => ({}), lessonOf }: CaseReportOptions = {},
-): RanChecks<TestResult> & { readonly findings: readonly Finding[] } {
+): RanChecks<CaseResult> & { readonly findings: readonly Finding[] } {
   const unmet = results.filter(isUnmetCase).filter(hasEvidence);
   // The test cases behind a failed probe all have its transcript.
-  const isShown = (result: TestResult): boolean =>
+  const isShown = (result: CaseResult): boolean =>
     result.outcome === 'failed' ||
     unmet.find(({ transcript }) => transcript === result.transcript) === result;
   return {
@@ -62,7 +62,7 @@ export function ranCases(
   };
 }
 
-export function reportedCase(result: TestResult<CheckName>, links: CaseLinks = {}): ReportedCheck {
+export function reportedCase(result: CaseResult<CheckName>, links: CaseLinks = {}): ReportedCheck {
   const { testCase, crash } = result;
   return {
     ...(result.outcome === 'failed' ? withDetails(result) : asCheck(result)),
@@ -77,7 +77,7 @@ export function reportedCase(result: TestResult<CheckName>, links: CaseLinks = {
 }
 
 /** States the evidence. Its events are the key lines of the transcript, which a crash-point test case has joined by now. */
-function withDetails(result: FailedResult<CheckName>): FailedResult<CheckName> {
+function withDetails(result: CaseFailure<CheckName>): CaseFailure<CheckName> {
   const { expected, seen, location, crash, transcript } = result;
   const details = [
     ...(location === undefined ? [] : [`shows at ${describeLocation(location)}: ${location.action}`]),
@@ -89,7 +89,7 @@ function withDetails(result: FailedResult<CheckName>): FailedResult<CheckName> {
   return { ...result, evidence: [{ summary, events, details }] };
 }
 
-function fieldsOf(result: TestResult<CheckName>): object {
+function fieldsOf(result: CaseResult<CheckName>): object {
   const { testCase, ms, transcript, crash } = result;
   return {
     rule: isDeviation(result) ? result.rule : testCase.rule,
@@ -102,11 +102,11 @@ function fieldsOf(result: TestResult<CheckName>): object {
   };
 }
 
-function hasEvidence(result: TestResult): boolean {
+function hasEvidence(result: CaseResult): boolean {
   return result.transcript.length > 0 || ('recording' in result && result.recording !== undefined);
 }
 
-function viewOf(result: TestResult, link: ViewerLink | undefined): CheckView {
+function viewOf(result: CaseResult, link: ViewerLink | undefined): CheckView {
   const file = outputLink(result.name);
   const output =
     result.output === undefined ? nothing : markup`<p>The node's output: <a href="${file}">${file}</a></p>`;

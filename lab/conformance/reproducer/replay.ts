@@ -6,11 +6,11 @@ import { isNewFailure, type Named } from '../../stages/checks/check-kind.ts';
 import { runChecks } from '../../stages/checks/run-checks.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
-import { caseKind } from '../runner/expected-results.ts';
-import { NodeLauncher } from '../runner/node-launcher.ts';
-import { runPastStalls } from '../runner/run-case.ts';
-import { interruptedResult, isDeviation, type TestResult } from '../runner/test-result.ts';
-import { TestRunner, type TestTarget } from '../runner/test-runner.ts';
+import { caseKind } from '../fixture/expected-results.ts';
+import { NodeLauncher } from '../fixture/node-launcher.ts';
+import { runPastStalls } from '../fixture/run-case.ts';
+import { interruptedResult, isDeviation, type CaseResult } from '../fixture/case-result.ts';
+import { CaseFixture, type CaseTarget } from '../fixture/case-fixture.ts';
 import { stepsCase } from '../steps/steps-case.ts';
 import { crashPointOf, isHandwritten, missingFeature, type ReproducerScript } from '../steps/steps.ts';
 import { caseNamed } from './replay-case.ts';
@@ -19,7 +19,7 @@ import { defaultReplays } from '../../stages/saved-failures.ts';
 interface ReplayOptions {
   /**
    * How many times the steps are replayed, in parallel. Ignored if the reproducer names a handwritten test
-   * case, because the test runner itself repeats such a test case to confirm a failure.
+   * case, because the fixture itself repeats such a test case to confirm a failure.
    */
   readonly times?: number;
   readonly signal?: AbortSignal | undefined;
@@ -44,7 +44,7 @@ export async function replayReproducer(
   scenario: ReproducerScript,
   node: BuiltNode,
   options: ReplayOptions = {},
-): Promise<TestResult<CheckName>> {
+): Promise<CaseResult<CheckName>> {
   await using launcher = await NodeLauncher.prepare(node);
   return await replayOn(launcher, scenario, options);
 }
@@ -56,22 +56,22 @@ export async function replayReproducer(
  * @throws LabError `usage` if the reproducer needs a feature that the node does not have
  */
 export async function replayOn(
-  target: TestTarget,
+  target: CaseTarget,
   scenario: ReproducerScript,
   { times = defaultReplays, signal, expected }: ReplayOptions = {},
-): Promise<TestResult<CheckName>> {
+): Promise<CaseResult<CheckName>> {
   const testCase = testCaseOf(scenario);
-  await using runner = new TestRunner(target);
+  await using fixture = new CaseFixture(target);
   const options = { expected, confirms: isHandwritten(scenario), crashPoint: crashPointOf(scenario) };
   const copies = Array.from({ length: isHandwritten(scenario) ? 1 : times }, () => ({ name: testCase.name }));
-  const results = await runChecks<Named, TestResult<CheckName>>(
+  const results = await runChecks<Named, CaseResult<CheckName>>(
     caseKind,
     copies,
     (_, stop) => [
       {
         checks: copies,
         lanes: copies.length,
-        run: () => runPastStalls(() => runner.run(testCase, { ...options, signal: stop })),
+        run: () => runPastStalls(() => fixture.run(testCase, { ...options, signal: stop })),
       },
     ],
     { signal, expected, stopsAtFailure: true },
@@ -83,7 +83,7 @@ export async function replayOn(
     results[0] ??
     interruptedResult(testCase);
   if (worst.outcome !== 'skipped' || worst.cause !== 'feature') return worst;
-  const { features } = await runner.profileFor(testCase);
+  const { features } = await fixture.profileFor(testCase);
   const index = scenario.steps.findIndex((step) => missingFeature(step, features) !== undefined);
   const what =
     index < 0 ? `the test case "${testCase.name}"` : `step ${index + 1} ("${scenario.steps[index]?.do}")`;

@@ -3,14 +3,14 @@ import { setImmediate } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
 import type { CheckName } from '../harness/outcome.ts';
 import { caseNamed } from '../reproducer/replay-case.ts';
-import { asAdvice, preconditionNotMet, type TestResult } from '../runner/test-result.ts';
+import { asAdvice, preconditionNotMet, type CaseResult } from '../fixture/case-result.ts';
 import type { ReproducerStep } from '../steps/steps.ts';
 import { examinedOf } from '../testdata/examined.ts';
 import type { ReproducerCandidate } from './candidates.ts';
 import { findReproducer } from './find-reproducer.ts';
 import { confirmingReplays } from './shrink.ts';
 
-type Result = TestResult<CheckName>;
+type Result = CaseResult<CheckName>;
 type FakeNode = (steps: readonly string[], cancelled: AbortSignal) => Result | Promise<Result>;
 
 const common = { name: 'one-vote', testCase: caseNamed('one-vote'), ms: 1, transcript: [] };

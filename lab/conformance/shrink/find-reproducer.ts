@@ -5,7 +5,7 @@
 import { race } from '../../search/race.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import type { CheckName } from '../harness/outcome.ts';
-import type { TestResult } from '../runner/test-result.ts';
+import type { CaseResult } from '../fixture/case-result.ts';
 import type { ReproducerCandidate } from './candidates.ts';
 import { reproduces, type FailingScenario, type SearchOptions } from './search.ts';
 import { shrink } from './shrink.ts';
@@ -48,7 +48,7 @@ export async function findReproducer(
     return result;
   };
   const options = { ...given, replay };
-  const results = new Map<ReproducerCandidate, TestResult<CheckName>>();
+  const results = new Map<ReproducerCandidate, CaseResult<CheckName>>();
   const attempt = async (
     candidate: ReproducerCandidate,
     cancelled: AbortSignal,
@@ -73,7 +73,7 @@ export async function findReproducer(
 }
 
 function summarize(
-  results: readonly TestResult<CheckName>[],
+  results: readonly CaseResult<CheckName>[],
   options: SearchOptions,
 ): Omit<NotFound, 'overloadedReplays'> {
   const failed = results.filter((result) => result.outcome === 'failed');

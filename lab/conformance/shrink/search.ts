@@ -1,6 +1,6 @@
 /** The types that all phases of the search for a reproducer share. */
 import type { CheckName } from '../harness/outcome.ts';
-import type { FailedResult, TestResult } from '../runner/test-result.ts';
+import type { CaseFailure, CaseResult } from '../fixture/case-result.ts';
 import type { ReproducerScript } from '../steps/steps.ts';
 
 export interface SearchOptions {
@@ -9,7 +9,7 @@ export interface SearchOptions {
     scenario: ReproducerScript,
     cancelled: AbortSignal,
     purpose: 'search' | 'confirm',
-  ) => Promise<TestResult<CheckName>>;
+  ) => Promise<CaseResult<CheckName>>;
   /** A scenario reproduces the failed run if it fails any one of these checks; see `sameViolations`. */
   readonly violations: readonly CheckName[];
   /** The maximum number of replays in parallel. */
@@ -26,13 +26,13 @@ export interface SearchOptions {
 /** A scenario with the result of its latest replay. */
 export interface FailingScenario {
   readonly scenario: ReproducerScript;
-  readonly result: FailedResult<CheckName>;
+  readonly result: CaseFailure<CheckName>;
 }
 
 /** Returns whether the replay failed with one of the violations that the search is looking for. */
 export function reproduces(
-  result: TestResult<CheckName>,
+  result: CaseResult<CheckName>,
   { violations }: Pick<SearchOptions, 'violations'>,
-): result is FailedResult<CheckName> {
+): result is CaseFailure<CheckName> {
   return result.outcome === 'failed' && violations.includes(result.rule);
 }

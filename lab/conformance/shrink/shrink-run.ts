@@ -6,9 +6,9 @@ import type { CrashPoint } from '../harness/crash-plan.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import { caseNamed } from '../reproducer/replay-case.ts';
 import { scenarioOfCase, createReproducer, type Reproducer } from '../reproducer/reproducer.ts';
-import { NodeLauncher } from '../runner/node-launcher.ts';
-import { nodesAtATime } from '../runner/node-fixture.ts';
-import { TestRunner } from '../runner/test-runner.ts';
+import { NodeLauncher } from '../fixture/node-launcher.ts';
+import { nodesAtATime } from '../fixture/real-time-fixture.ts';
+import { CaseFixture } from '../fixture/case-fixture.ts';
 import { candidatesOf, type ReproducerCandidate } from './candidates.ts';
 import type { FailedRun, Unshrinkable } from './failed-run.ts';
 import { findReproducer } from './find-reproducer.ts';
@@ -84,9 +84,9 @@ export async function shrinkCandidates(
   { record, signal, timeLimitMs }: ShrinkRunOptions,
 ): Promise<Shrunk | NoReproducer> {
   await using nodes = await NodeLauncher.prepare(node);
-  await using runner = new TestRunner(nodes);
+  await using fixture = new CaseFixture(nodes);
   const search = await findReproducer(groups, {
-    ...replayWith(runner, violations, commonSupply(groups.flat()), nodesAtATime(node)),
+    ...replayWith(fixture, violations, commonSupply(groups.flat()), nodesAtATime(node)),
     stop: withTimeLimit(signal, timeLimitMs),
   });
   if ('scenario' in search) {

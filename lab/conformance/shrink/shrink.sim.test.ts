@@ -4,7 +4,7 @@ import { simulatedSingleNode } from '../../sim/conformance.ts';
 import { simulate } from '../../sim/sim-run.ts';
 import { timedScheduleOf } from '../../sim/testdata/timed-schedule.ts';
 import { mutantNamed } from '../../support/mutants.ts';
-import { TestRunner } from '../runner/test-runner.ts';
+import { CaseFixture } from '../fixture/case-fixture.ts';
 import { candidatesOf, stepCandidatesOf, type ReproducerCandidate } from './candidates.ts';
 import { failedRun, type FailedRun } from './failed-run.ts';
 import { findReproducer } from './find-reproducer.ts';
@@ -25,11 +25,11 @@ async function search(
   { violations }: FailedRun,
   mutant: string,
 ) {
-  await using runner = new TestRunner({
+  await using fixture = new CaseFixture({
     open: simulatedSingleNode({ seed: 2, mutant: mutantNamed(mutant) }),
   });
   return await findReproducer(groups, {
-    ...replayWith(runner, violations, commonSupply(groups.flat()), 1),
+    ...replayWith(fixture, violations, commonSupply(groups.flat()), 1),
     stop: new AbortController().signal,
   });
 }

@@ -1,13 +1,13 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, jest, test } from '@jest/globals';
 import { caseNamed } from '../reproducer/replay-case.ts';
-import { preconditionNotMet, type TestResult } from '../runner/test-result.ts';
+import { preconditionNotMet, type CaseResult } from '../fixture/case-result.ts';
 import { examinedOf } from '../testdata/examined.ts';
 import { throttled } from './throttle.ts';
 
 const common = { name: 'one-vote', testCase: caseNamed('one-vote'), ms: 1, transcript: [] };
-const passed: TestResult = { ...common, outcome: 'passed', examined: examinedOf({ peerMessages: 1 }) };
-const stalled: TestResult = {
+const passed: CaseResult = { ...common, outcome: 'passed', examined: examinedOf({ peerMessages: 1 }) };
+const stalled: CaseResult = {
   ...common,
   ...preconditionNotMet('the lab runs without stalling', '', true),
   wasSpoiledByStall: true,
@@ -48,7 +48,7 @@ test('gives up on a replay that stalls every time', async () => {
 });
 
 test('a replay that waits for a long time does not block the others', async () => {
-  const slow = Promise.withResolvers<TestResult>();
+  const slow = Promise.withResolvers<CaseResult>();
   const results = [slow.promise, Promise.resolve(passed)];
   const replay = throttled(() => results.shift() ?? Promise.resolve(stalled), 1, 10);
   const first = replay(...call);

@@ -4,7 +4,7 @@
  * depends on that order is inconclusive.
  */
 import { stalledAttemptsMax, timedOutReplayAttemptsMax } from '../../support/overload.ts';
-import { wasSpoiledByStall } from '../runner/run-case.ts';
+import { wasSpoiledByStall } from '../fixture/run-case.ts';
 import type { SearchOptions } from './search.ts';
 
 type Replay = SearchOptions['replay'];

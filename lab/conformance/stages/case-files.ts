@@ -11,8 +11,8 @@ import { outputFile, saveOutput } from '../report/case-output.ts';
 import type { CaseLinks } from '../report/case-screen.ts';
 import type { LessonOf } from '../report/report-cases.ts';
 import { writeReproducer } from '../reproducer/reproducer.ts';
-import { NodeNotTestable } from '../runner/node-not-testable.ts';
-import type { TestResult } from '../runner/test-result.ts';
+import { NodeNotTestable } from '../fixture/node-not-testable.ts';
+import type { CaseResult } from '../fixture/case-result.ts';
 import { reproducerOfCase } from '../shrink/shrink-run.ts';
 import type { ConformanceEvidence } from './evidence.ts';
 import { startOutput } from './not-testable.ts';
@@ -23,7 +23,7 @@ export interface CaseFiles {
   /** Where the next call looks for the worst failure. The reproducer of every failure is next to the reports. */
   readonly reproducerFile?: string | undefined;
   /** Saves further pages into the folder, and returns the links from the test cases to them. */
-  readonly saveLinked?: ((folder: string, results: readonly TestResult[]) => Promise<LessonOf>) | undefined;
+  readonly saveLinked?: ((folder: string, results: readonly CaseResult[]) => Promise<LessonOf>) | undefined;
 }
 
 /** Resolves with what the screens refer to, by test case. Those of a node that cannot be tested are under `startOutput`. */
@@ -32,7 +32,7 @@ export async function saveCases(
   context: StageContext,
   { folder, reproducerFile }: CaseFiles,
   { run, results }: ConformanceEvidence,
-  worst: TestResult | undefined,
+  worst: CaseResult | undefined,
 ): Promise<Map<string, CaseLinks>> {
   const links = new Map<string, CaseLinks>();
   if (run.obstacle instanceof NodeNotTestable)

@@ -1,7 +1,7 @@
 import type { ExpectedFailures } from '../../check/expected/expected-failures.ts';
 import type { TestCase } from '../harness/test-case.ts';
-import type { UnfinishedNode } from '../runner/node-profiles.ts';
-import type { TestResult } from '../runner/test-result.ts';
+import type { UnfinishedNode } from '../fixture/node-profiles.ts';
+import type { CaseResult } from '../fixture/case-result.ts';
 
 /** What the test cases need of a simulator. */
 export interface CaseSimulator {
@@ -15,7 +15,7 @@ export interface CaseSimulator {
  * Resolves with undefined if it is interrupted.
  * @throws NodeNotTestable if the node does not start or respond
  */
-export type RunSimulatedCase = (testCase: TestCase) => Promise<TestResult | undefined>;
+export type RunSimulatedCase = (testCase: TestCase) => Promise<CaseResult | undefined>;
 
 export interface SimulatedCaseOptions {
   readonly signal: AbortSignal;

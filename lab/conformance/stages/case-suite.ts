@@ -8,7 +8,7 @@ import { ownCodeSimulator, type Testbed } from '../../stages/testbed/testbed.ts'
 import type { Skip } from '../../support/check-outcome.ts';
 import { allCases, knownCases, selectCases } from '../cases/all-cases.ts';
 import type { TestCase } from '../harness/test-case.ts';
-import { resultWithoutRun, skippedOutcome } from '../runner/test-result.ts';
+import { resultWithoutRun, skippedOutcome } from '../fixture/case-result.ts';
 import type { CaseSimulator } from './case-simulator.ts';
 import { concludeCases } from './conformance-stage.ts';
 import type { CaseRun } from './evidence.ts';

@@ -8,9 +8,9 @@ import type { TestCase } from '../harness/test-case.ts';
 import { unfinishedScreen, type CaseLinks } from '../report/case-screen.ts';
 import { countCrashPoints, crashPointGaps } from '../report/crash-point-counts.ts';
 import { caseFormat, ranCases } from '../report/report-cases.ts';
-import { newFindings } from '../runner/expected-results.ts';
-import { NodeNotTestable } from '../runner/node-not-testable.ts';
-import { isUnmetCase, type TestResult } from '../runner/test-result.ts';
+import { newFindings } from '../fixture/expected-results.ts';
+import { NodeNotTestable } from '../fixture/node-not-testable.ts';
+import { isUnmetCase, type CaseResult } from '../fixture/case-result.ts';
 import type { CaseFiles } from './case-files.ts';
 import type { CaseSimulator } from './case-simulator.ts';
 import type { CaseRun, ConformanceEvidence } from './evidence.ts';
@@ -62,12 +62,12 @@ export async function concludeCases(
   const saved = await files?.saveCases(node, context, options, evidence, worst);
   const thorough = context.isThorough === true ? ['--thorough'] : [];
   const command = verifyCommand(testbed, ...thorough, ...expectedFlag(context));
-  const linksOf = ({ name }: TestResult): CaseLinks => ({
+  const linksOf = ({ name }: CaseResult): CaseLinks => ({
     replay: `${command} --only ${name}`,
     ...saved?.get(name),
   });
 
-  const verdictWithoutFailure = (): RanChecks<TestResult>['verdict'] => {
+  const verdictWithoutFailure = (): RanChecks<CaseResult>['verdict'] => {
     if (notTestable !== undefined) {
       const { outputPath, replay = `${command} --stage conformance` } = saved?.get(startOutput) ?? {};
       const screen = { ...explainNotTestable(node, notTestable, outputPath), replay };
@@ -101,7 +101,7 @@ export async function concludeCases(
 }
 
 /** The first of the results has the evidence, and is the failure if the node did not start. */
-function resultsNotRun(cases: readonly TestCase[], obstacle: NodeNotTestable, isDown: boolean): TestResult[] {
+function resultsNotRun(cases: readonly TestCase[], obstacle: NodeNotTestable, isDown: boolean): CaseResult[] {
   return cases.map((testCase, at) => ({
     ...resultNotRun(testCase, obstacle, isDown && at === 0),
     ...(at === 0 && { transcript: obstacle.transcript, ...obstacle.replayed }),

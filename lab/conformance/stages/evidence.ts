@@ -1,11 +1,11 @@
 /** What a run of test cases observes, for callers that show more than the verdict. */
-import type { NodeNotTestable } from '../runner/node-not-testable.ts';
-import type { TestResult } from '../runner/test-result.ts';
+import type { NodeNotTestable } from '../fixture/node-not-testable.ts';
+import type { CaseResult } from '../fixture/case-result.ts';
 import type { NoFakePeers } from '../../stages/testbed/testbed.ts';
 
 export interface CaseRun {
   /** Incomplete if the run was aborted, stopped at a failure, or has an obstacle. */
-  readonly results: readonly TestResult[];
+  readonly results: readonly CaseResult[];
   /** The names of the test cases that virtual time decided. */
   readonly simulated: ReadonlySet<string>;
   readonly obstacle?: NodeNotTestable | NoFakePeers | undefined;
@@ -14,6 +14,6 @@ export interface CaseRun {
 
 export interface ConformanceEvidence {
   /** The results of the stage's own test cases, with those that a node which cannot be tested has left. */
-  readonly results: readonly TestResult[];
+  readonly results: readonly CaseResult[];
   readonly run: CaseRun;
 }

@@ -7,8 +7,8 @@ import type { FailureScreen } from '../../results/report/failure-screen.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { notTestableScreen } from '../report/case-screen.ts';
-import type { NodeNotTestable } from '../runner/node-not-testable.ts';
-import { preconditionNotMet, resultWithoutRun, type TestResult } from '../runner/test-result.ts';
+import type { NodeNotTestable } from '../fixture/node-not-testable.ts';
+import { preconditionNotMet, resultWithoutRun, type CaseResult } from '../fixture/case-result.ts';
 
 /** The name under which the output of a node that could not be tested is saved. */
 export const startOutput = 'start';
@@ -42,7 +42,7 @@ export function resultNotRun<Rule extends CheckName>(
   testCase: TestCase<Rule>,
   { why: seen, wasOverloaded, output }: NodeNotTestable,
   isFailure: boolean,
-): TestResult<Rule> {
+): CaseResult<Rule> {
   if (!isFailure) return resultWithoutRun(testCase, preconditionNotMet('n1 runs', seen, wasOverloaded));
   return {
     ...failedCheck(testCase.name, 'safety', seen),

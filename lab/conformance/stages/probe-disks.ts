@@ -3,8 +3,8 @@
  * needs a C compiler and `ptrace`, and root in a container often cannot mount.
  */
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
-import { TestRunner } from '../runner/test-runner.ts';
-import { NodeLauncher } from '../runner/node-launcher.ts';
+import { CaseFixture } from '../fixture/case-fixture.ts';
+import { NodeLauncher } from '../fixture/node-launcher.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 
 /**
@@ -13,6 +13,6 @@ import type { Skip } from '../../support/check-outcome.ts';
  */
 export async function probeDisks(node: BuiltNode): Promise<Skip | undefined> {
   await using nodes = await NodeLauncher.prepare(node);
-  await using runner = new TestRunner(nodes);
-  return await runner.probeDisks();
+  await using fixture = new CaseFixture(nodes);
+  return await fixture.probeDisks();
 }

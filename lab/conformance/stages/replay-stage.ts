@@ -13,16 +13,16 @@ import { concludeChecks } from '../../stages/checks/conclude-checks.ts';
 import { caseNamed } from '../reproducer/replay-case.ts';
 import { replayReproducer, testCaseOf } from '../reproducer/replay.ts';
 import { writeReproducer, type Reproducer } from '../reproducer/reproducer.ts';
-import { caseKind } from '../runner/expected-results.ts';
-import { NodeNotTestable } from '../runner/node-not-testable.ts';
-import { failureOfCase } from '../runner/severity.ts';
+import { caseKind } from '../fixture/expected-results.ts';
+import { NodeNotTestable } from '../fixture/node-not-testable.ts';
+import { failureOfCase } from '../fixture/severity.ts';
 import {
   interruptedResult,
   isDeviation,
   resultWithoutRun,
   skippedOutcome,
-  type TestResult,
-} from '../runner/test-result.ts';
+  type CaseResult,
+} from '../fixture/case-result.ts';
 import { nodeRecord } from '../../results/run-store/node-record.ts';
 import { replayOfFile } from '../../stages/save-reproducer.ts';
 import { explainNotTestable, failedToStart, resultNotRun, startOutput } from './not-testable.ts';
@@ -44,7 +44,7 @@ interface ReplayOptions {
 }
 
 export interface ReplayEvidence extends Pick<CaseRun, 'obstacle'> {
-  readonly result: TestResult<CheckName>;
+  readonly result: CaseResult<CheckName>;
 }
 
 /** The output and the reports of a replay that does not pass are in `<out>/replay-<name of the file>`. */
@@ -133,7 +133,7 @@ async function replay(
 
 async function explain(
   reproducer: Reproducer,
-  result: TestResult<CheckName>,
+  result: CaseResult<CheckName>,
   file: string,
   folder: string,
 ): Promise<FailureScreen> {

@@ -1,10 +1,10 @@
 /** Runs conformance test cases, each on the first host that decides it. */
 import { NodeStartError } from '../../cluster/cluster.ts';
 import type { TestCase } from '../harness/test-case.ts';
-import { NodeNotTestable, NoPeerProtocol } from '../runner/node-not-testable.ts';
-import { mayYetGiveEvidence } from '../runner/run-case.ts';
-import { caseKind } from '../runner/expected-results.ts';
-import { isUnmetCase, type TestResult } from '../runner/test-result.ts';
+import { NodeNotTestable, NoPeerProtocol } from '../fixture/node-not-testable.ts';
+import { mayYetGiveEvidence } from '../fixture/run-case.ts';
+import { caseKind } from '../fixture/expected-results.ts';
+import { isUnmetCase, type CaseResult } from '../fixture/case-result.ts';
 import type { Feature } from '../../formats/plan/features.ts';
 import { runChecks, type Fixture } from '../../stages/checks/run-checks.ts';
 import { LabError } from '../../support/lab-error.ts';
@@ -18,7 +18,7 @@ import type { CaseSimulator, RunSimulatedCase } from './case-simulator.ts';
 export interface CaseRunOptions extends Purpose {
   /** The features that the node lists. A checkpoint needs them, because an unfinished node cannot be probed. */
   readonly features?: readonly Feature[] | undefined;
-  readonly onResult?: ((result: TestResult) => void) | undefined;
+  readonly onResult?: ((result: CaseResult) => void) | undefined;
 }
 
 export async function runCases(
@@ -29,9 +29,9 @@ export async function runCases(
 ): Promise<CaseRun> {
   const beganMs = performance.now();
   // The results before an obstacle count too.
-  const found = new Map<string, TestResult>();
-  const onResult = (own: TestResult): void => {
-    const result: TestResult = {
+  const found = new Map<string, CaseResult>();
+  const onResult = (own: CaseResult): void => {
+    const result: CaseResult = {
       ...own,
       ...(testbed.node.labSyncsWrites === true && { isCourseCode: true }),
       ...(options.isCheckpoint === true && own.outcome === 'advice' && { isRequired: true }),
@@ -59,7 +59,7 @@ function hostsFixture(
   context: StageContext,
   { features = [], ...purpose }: CaseRunOptions,
   onRealNodes: (cases: readonly TestCase[]) => void,
-): Fixture<TestCase, TestResult> {
+): Fixture<TestCase, CaseResult> {
   const { virtual, real } = testbed;
   const { expected, isThorough } = context;
   const unfinished =
@@ -81,9 +81,9 @@ function hostsFixture(
     if (!isHost(real) || left.length === 0) return;
     for (const each of left) requireHost(testbed, testOf(each, purpose), isHost(virtual) ? [virtual] : []);
     onRealNodes(left);
-    const { nodeFixture } = await import('../runner/node-fixture.ts');
+    const { realTimeFixture } = await import('../fixture/real-time-fixture.ts');
     const options = { expected, isThorough, unfinished, readyTimeoutMs: readyTimeoutMs(context) };
-    yield* nodeFixture(toleratingCleanup(real.node, context), options)(open, signal);
+    yield* realTimeFixture(toleratingCleanup(real.node, context), options)(open, signal);
   };
 }
 
@@ -109,7 +109,7 @@ function unlessNotStarting(run: RunSimulatedCase): RunSimulatedCase {
 }
 
 /** A checkpoint runs on each save, so it never waits in real time for evidence that virtual time did not give. */
-function isDecided(result: TestResult, { isCheckpoint = false }: Purpose): boolean {
+function isDecided(result: CaseResult, { isCheckpoint = false }: Purpose): boolean {
   if (result.outcome === 'skipped')
     return result.cause !== 'disk-faults' && (isCheckpoint || !mayYetGiveEvidence(result));
   return result.outcome !== 'inconclusive' || result.cause !== 'overload';
@@ -122,8 +122,8 @@ export async function runUntilUnmet(
   all: readonly TestCase[],
   options: CaseRunOptions,
 ): Promise<{ readonly cases: readonly TestCase[]; readonly run: CaseRun }> {
-  const results: (TestResult | undefined)[] = all.map(() => undefined);
-  const firstOpen = (): TestResult | undefined =>
+  const results: (CaseResult | undefined)[] = all.map(() => undefined);
+  const firstOpen = (): CaseResult | undefined =>
     results.find((result) => result === undefined || isUnmetCase(result));
   const decided = new AbortController();
   const signal = AbortSignal.any([context.signal, decided.signal]);

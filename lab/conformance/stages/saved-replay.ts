@@ -6,7 +6,7 @@ import type { Stage, StageContext } from '../../stages/stage.ts';
 import type { LocalTestbed } from '../../stages/testbed/testbed.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { readReproducer, type Reproducer } from '../reproducer/reproducer.ts';
-import { NodeNotTestable } from '../runner/node-not-testable.ts';
+import { NodeNotTestable } from '../fixture/node-not-testable.ts';
 import type { CaseSimulator } from './case-simulator.ts';
 import { replayStage } from './replay-stage.ts';
 import { concludeCheck } from '../../check/check-result.ts';

@@ -9,8 +9,8 @@ import { withoutDiskFaults } from '../../support/check-outcome.ts';
 import { reportedCase } from '../report/report-cases.ts';
 import { renderReplay } from '../report/render-reproducer.ts';
 import type { CheckName } from '../harness/outcome.ts';
-import type { TestResult } from '../runner/test-result.ts';
-import { TestRunner, type TestTarget } from '../runner/test-runner.ts';
+import type { CaseResult } from '../fixture/case-result.ts';
+import { CaseFixture, type CaseTarget } from '../fixture/case-fixture.ts';
 import { stepsCase } from './steps-case.ts';
 import type { ReproducerStep } from './steps.ts';
 import { casesJunit } from '../testdata/concluded.ts';
@@ -18,7 +18,7 @@ import { casesJunit } from '../testdata/concluded.ts';
 const append: ReproducerStep = { do: 'append', writes: 1, peers: 'all' };
 const powerCut: readonly ReproducerStep[] = [append, { do: 'restart', power: true }];
 
-function targetWithoutRoot(mutant?: string, labSyncsWrites = false): TestTarget {
+function targetWithoutRoot(mutant?: string, labSyncsWrites = false): CaseTarget {
   const open = simulatedSingleNode({
     seed: 1,
     mutant: mutant === undefined ? undefined : mutantNamed(mutant),
@@ -26,9 +26,9 @@ function targetWithoutRoot(mutant?: string, labSyncsWrites = false): TestTarget 
   return { open: (settings) => open(settings).then(withoutRoot), labSyncsWrites };
 }
 
-async function run(steps: readonly ReproducerStep[], target: TestTarget): Promise<TestResult<CheckName>> {
-  await using runner = new TestRunner(target);
-  return await runner.run(stepsCase({ voters: 5, snapshotEntries: 8, steps }));
+async function run(steps: readonly ReproducerStep[], target: CaseTarget): Promise<CaseResult<CheckName>> {
+  await using fixture = new CaseFixture(target);
+  return await fixture.run(stepsCase({ voters: 5, snapshotEntries: 8, steps }));
 }
 
 test.each<[string, readonly ReproducerStep[]]>([
@@ -56,7 +56,7 @@ test('a kill replaces the power cut if the lab flushes for the node', async () =
 
 test('a failure to start the fake peers is an error of the lab', async () => {
   const error = new LabError('environment', 'the peers cannot listen');
-  const open: TestTarget['open'] = async (settings) =>
+  const open: CaseTarget['open'] = async (settings) =>
     Object.assign(await targetWithoutRoot().open(settings), { playPeers: () => Promise.reject(error) });
   await expect(run([append], { open })).rejects.toBe(error);
 });

@@ -11,8 +11,8 @@ import { bugReports } from '../../sim/testdata/bug-reports/bug-reports.ts';
 import { rejectsConflicts } from '../../sim/testdata/course-bugs.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import { replayOn } from '../reproducer/replay.ts';
-import type { TestResult } from '../runner/test-result.ts';
-import { TestRunner } from '../runner/test-runner.ts';
+import type { CaseResult } from '../fixture/case-result.ts';
+import { CaseFixture } from '../fixture/case-fixture.ts';
 import { stepsCase } from './steps-case.ts';
 import type { ReproducerStep } from './steps.ts';
 
@@ -173,11 +173,11 @@ const bugs: readonly [mutant: string, rule: CheckName, steps: readonly Reproduce
 
 const scenarioOf = (steps: readonly ReproducerStep[]) => ({ voters: 5, snapshotEntries: 8, steps });
 
-async function run(steps: readonly ReproducerStep[], mutant?: string): Promise<TestResult<CheckName>> {
+async function run(steps: readonly ReproducerStep[], mutant?: string): Promise<CaseResult<CheckName>> {
   const parts = mutant === undefined ? {} : (bugReports[mutant] ?? mutantNamed(mutant));
   const node = { seed: 1, mutant: mutant === undefined ? undefined : { ...parts, name: mutant } };
-  await using runner = new TestRunner({ open: simulatedSingleNode(node) });
-  return await runner.run(stepsCase(scenarioOf(steps)), { confirms: false });
+  await using fixture = new CaseFixture({ open: simulatedSingleNode(node) });
+  return await fixture.run(stepsCase(scenarioOf(steps)), { confirms: false });
 }
 
 test.each(bugs)('%s violates %s', async (mutant, rule, steps) => {
@@ -187,10 +187,10 @@ test.each(bugs)('%s violates %s', async (mutant, rule, steps) => {
 
 test('a follower that rejects a conflicting entry forever fails, although its log is intact', async () => {
   const steps: ReproducerStep[] = [write('none'), { do: 'lead', peer: 'n3' }, write('all')];
-  await using runner = new TestRunner({
+  await using fixture = new CaseFixture({
     open: simulatedSingleNode({ seed: 1, mutant: { name: 'stuck', parts: rejectsConflicts } }),
   });
-  const result = await runner.run(stepsCase(scenarioOf(steps)), { confirms: false });
+  const result = await fixture.run(stepsCase(scenarioOf(steps)), { confirms: false });
   expect(result).toMatchObject({ outcome: 'failed', rule: 'takes-entries' });
 });
 
@@ -208,14 +208,14 @@ test.each(randomSteps.trim().split('\n'))('a correct node passes the random sequ
   expect(await run(JSON.parse(line) as ReproducerStep[])).toMatchObject({ outcome: 'passed' });
 });
 
-test('a step that needs a missing feature is skipped by the runner, and is a usage error in a replay', async () => {
+test('a step that needs a missing feature is skipped by the fixture, and is a usage error in a replay', async () => {
   const open = simulatedSingleNode({ seed: 1, wrapCluster: withoutIdempotency });
   const scenario = scenarioOf([
     { do: 'write', key: 'x' },
     { do: 'retry', back: 0 },
   ]);
-  await using runner = new TestRunner({ open });
-  expect(await runner.run(stepsCase(scenario))).toMatchObject({ outcome: 'skipped', cause: 'feature' });
+  await using fixture = new CaseFixture({ open });
+  expect(await fixture.run(stepsCase(scenario))).toMatchObject({ outcome: 'skipped', cause: 'feature' });
   await expect(replayOn({ open }, scenario)).rejects.toMatchObject({
     code: 'usage',
     message: expect.stringMatching(/\b2\b.*"retry".*idempotency/),
@@ -225,8 +225,8 @@ test('a step that needs a missing feature is skipped by the runner, and is a usa
 test.each([1_200, 5_000])('a node that needs %i ms for an append still shows its lost log', async (ms) => {
   const testCase = stepsCase(scenarioOf([write('all'), { do: 'restart' }]));
   const open = simulatedSingleNode({ seed: 1, mutant: mutantNamed('forgets-log') });
-  await using runner = new TestRunner({ open });
-  const result = await runner.run({
+  await using fixture = new CaseFixture({ open });
+  const result = await fixture.run({
     ...testCase,
     async run(harness) {
       await harness.cluster.pause('n1');

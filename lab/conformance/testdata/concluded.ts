@@ -12,15 +12,15 @@ import { commandNode } from '../../stages/testdata/nodes.ts';
 import type { ApiResult } from '../api/api-result.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import { caseFormat, ranCases, reportedCase } from '../report/report-cases.ts';
-import { caseKind } from '../runner/expected-results.ts';
-import type { TestResult } from '../runner/test-result.ts';
+import { caseKind } from '../fixture/expected-results.ts';
+import type { CaseResult } from '../fixture/case-result.ts';
 
 const node = commandNode('node');
 
 type CaseOptions = NonNullable<Parameters<typeof ranCases>[1]> & { readonly report?: string };
 
-export function concludedCases(results: readonly TestResult[], options: CaseOptions = {}): ConcludedChecks {
-  const linksOf = ({ name }: TestResult) => ({ replay: `raft-lab verify --only ${name}` });
+export function concludedCases(results: readonly CaseResult[], options: CaseOptions = {}): ConcludedChecks {
+  const linksOf = ({ name }: CaseResult) => ({ replay: `raft-lab verify --only ${name}` });
   return concludeChecks(node, options, ranCases(results, { linksOf, ...options }), options.report);
 }
 
@@ -37,7 +37,7 @@ export function terminalOf({ screen, summary }: ConcludedChecks): string {
   return screen === undefined ? summary : renderFailure(screen);
 }
 
-export function casesPage(results: readonly TestResult[], options?: CaseOptions, name = 'a node'): string {
+export function casesPage(results: readonly CaseResult[], options?: CaseOptions, name = 'a node'): string {
   return checksPage(concludedCases(results, options), name, { format: caseFormat });
 }
 
@@ -45,8 +45,8 @@ export function jsonOf(stage: ConcludedChecks): unknown {
   return JSON.parse(checksToJson(stage));
 }
 
-export function casesJunit(results: readonly TestResult<CheckName>[], expected?: ExpectedFailures): string {
-  const describe = (result: TestResult<CheckName>) => reportedCase(result);
+export function casesJunit(results: readonly CaseResult<CheckName>[], expected?: ExpectedFailures): string {
+  const describe = (result: CaseResult<CheckName>) => reportedCase(result);
   const { checks } = concludeChecks(node, { expected }, { kind: caseKind, results, describe });
   const stage = { name: 'conformance', ms: 1, checks, summary: '', evidence: undefined };
   return toJunit(verdictOf([stage]), caseFormat.junit);

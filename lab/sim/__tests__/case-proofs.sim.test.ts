@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { describeRule } from '../../check/rules/rules.ts';
 import { casesWithoutCrashPoints, selectCases } from '../../conformance/cases/all-cases.ts';
-import { isDeviation } from '../../conformance/runner/test-result.ts';
+import { isDeviation } from '../../conformance/fixture/case-result.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import { runCasesInVirtualTime } from '../conformance.ts';
 import { flawsOfProof } from '../testdata/proof-flaws.ts';

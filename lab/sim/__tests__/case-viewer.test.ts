@@ -5,12 +5,12 @@ import { build } from 'esbuild';
 import { selectCases } from '../../conformance/cases/all-cases.ts';
 import { caseCaptions } from '../../conformance/report/case-captions.ts';
 import { caseViewerPage } from '../../conformance/report/case-viewer.ts';
-import type { TestResult } from '../../conformance/runner/test-result.ts';
+import type { CaseResult } from '../../conformance/fixture/case-result.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import { runCasesInVirtualTime } from '../conformance.ts';
 import { concludedCases, jsonOf } from '../../conformance/testdata/concluded.ts';
 
-async function resultOf(name: string, mutant?: string): Promise<TestResult> {
+async function resultOf(name: string, mutant?: string): Promise<CaseResult> {
   const options = { seed: 1, cases: selectCases(name) };
   const [result] = await runCasesInVirtualTime(
     mutant ? { ...options, mutant: mutantNamed(mutant) } : options,
@@ -61,7 +61,7 @@ test('the restart between two votes is a key event', async () => {
 
 test('a stored transcript has no states, and is shown without any', async () => {
   const result = await resultOf('one-vote', 'votes-twice');
-  const { answers } = jsonOf(concludedCases([result])) as { answers: [Pick<TestResult, 'transcript'>] };
+  const { answers } = jsonOf(concludedCases([result])) as { answers: [Pick<CaseResult, 'transcript'>] };
   const [{ transcript }] = answers;
   expect(caseCaptions(transcript).flatMap(({ nodes = [] }) => nodes)).toEqual([]);
   expect(caseViewerPage({ ...result, transcript })).toContain('n1 → n3  term 20, vote granted');

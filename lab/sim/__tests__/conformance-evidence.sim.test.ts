@@ -8,7 +8,7 @@ import type { Message } from '@raft-lab/node/core/messages.ts';
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
 import { rewriteIncoming, rewriteOutgoing } from '@raft-lab/node/mutants/interceptors.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import type { TestResult } from '../../conformance/runner/test-result.ts';
+import type { CaseResult } from '../../conformance/fixture/case-result.ts';
 import { type TestCase, needsDiskFaults } from '../../conformance/harness/test-case.ts';
 import { casesWithoutCrashPoints, selectCases } from '../../conformance/cases/all-cases.ts';
 import type { EndpointRequest } from '../../adapters/endpoint.ts';
@@ -16,7 +16,7 @@ import { runCasesInVirtualTime } from '../conformance.ts';
 import { withoutDiskFaults } from '../../support/check-outcome.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { mutantNamed } from '../../support/mutants.ts';
-import { exitCodeOfCases } from '../../conformance/runner/suite-result.ts';
+import { exitCodeOfCases } from '../../conformance/fixture/suite-result.ts';
 import { withoutRoot } from '../testdata/without-root.ts';
 import { sampled } from '../../support/testing/sampled.ts';
 
@@ -30,7 +30,7 @@ function run(cases: readonly TestCase[], { mutant, change, labSyncsWrites }: Set
   return runCasesInVirtualTime({ seed: 1, cases, mutant, wrapCluster: change, labSyncsWrites });
 }
 
-const namesOf = (results: readonly TestResult[], outcome: TestResult['outcome']): string[] =>
+const namesOf = (results: readonly CaseResult[], outcome: CaseResult['outcome']): string[] =>
   results.flatMap((result) => (result.outcome === outcome ? result.testCase.name : [])).toSorted();
 
 /**

@@ -1,8 +1,8 @@
 /** The rule that a bug violates is listed first, and no bug hides another. */
 import { expect, test } from '@jest/globals';
 import { allCases, selectCases } from '../../conformance/cases/all-cases.ts';
-import { findingsOf } from '../../conformance/runner/findings.ts';
-import { exitCodeOfCases } from '../../conformance/runner/suite-result.ts';
+import { findingsOf } from '../../conformance/fixture/findings.ts';
+import { exitCodeOfCases } from '../../conformance/fixture/suite-result.ts';
 import { runCasesInVirtualTime } from '../conformance.ts';
 import { withBugs } from '../testdata/with-bugs.ts';
 

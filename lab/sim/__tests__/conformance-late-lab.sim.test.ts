@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { casesWithoutCrashPoints } from '../../conformance/cases/all-cases.ts';
 import type { Harness } from '../../conformance/harness/harness.ts';
-import { isDeviation } from '../../conformance/runner/test-result.ts';
+import { isDeviation } from '../../conformance/fixture/case-result.ts';
 import { runCasesInVirtualTime } from '../conformance.ts';
 
 const stallMs = 1_500;

@@ -6,9 +6,9 @@ import { expect, test } from '@jest/globals';
 import { seededRandom } from '@raft-lab/workloads';
 import type { PeerEvents } from '../../adapters/peers/peer-simulator.ts';
 import { casesWithoutCrashPoints } from '../../conformance/cases/all-cases.ts';
-import { runCasesOn } from '../../conformance/runner/case-batches.ts';
-import { isDeviation } from '../../conformance/runner/test-result.ts';
-import { TestRunner } from '../../conformance/runner/test-runner.ts';
+import { runCasesOn } from '../../conformance/fixture/case-batches.ts';
+import { isDeviation } from '../../conformance/fixture/case-result.ts';
+import { CaseFixture } from '../../conformance/fixture/case-fixture.ts';
 import { referenceCluster } from '../reference/reference-program.ts';
 import { realConditions } from '../world/conditions.ts';
 import { concludedCases, terminalOf } from '../../conformance/testdata/concluded.ts';
@@ -34,7 +34,7 @@ test.each(seeds([1], 20))(
     const random = seededRandom(seed);
     /** The lab's timers fire late: usually by a little, sometimes by more than an election timeout. */
     const lateMs = (): number => (random.chance(1 / 8) ? random.int(20, 800) : random.int(0, 10));
-    await using runner = new TestRunner({
+    await using fixture = new CaseFixture({
       open: ({ nodes, voters, snapshotEntries, ...settings }) => {
         const conditions = { ...busy, snapshotEntries };
         const cluster = referenceCluster({
@@ -68,7 +68,7 @@ test.each(seeds([1], 20))(
         return Promise.resolve(cluster);
       },
     });
-    const results = await runCasesOn(runner, casesWithoutCrashPoints);
+    const results = await runCasesOn(fixture, casesWithoutCrashPoints);
     const failed = results.filter(isDeviation);
     expect(failed.map((result) => terminalOf(concludedCases([result])))).toEqual([]);
     expect(results.filter(({ outcome }) => outcome === 'passed').length).toBeGreaterThanOrEqual(passedMin);

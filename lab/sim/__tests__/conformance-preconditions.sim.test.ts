@@ -7,8 +7,8 @@ import { expect, test } from '@jest/globals';
 import type { Message } from '@raft-lab/node/core/messages.ts';
 import type { Mutation } from '@raft-lab/node/mutants/mutant.ts';
 import { rewriteIncoming, rewriteOutgoing } from '@raft-lab/node/mutants/interceptors.ts';
-import { exitCodeOfCases } from '../../conformance/runner/suite-result.ts';
-import type { TestResult } from '../../conformance/runner/test-result.ts';
+import { exitCodeOfCases } from '../../conformance/fixture/suite-result.ts';
+import type { CaseResult } from '../../conformance/fixture/case-result.ts';
 import { allCases } from '../../conformance/cases/all-cases.ts';
 import { runCasesInVirtualTime } from '../conformance.ts';
 
@@ -31,7 +31,7 @@ function run(
   mutation: Mutation,
   names: readonly string[],
   isOverloaded = false,
-): Promise<readonly TestResult[]> {
+): Promise<readonly CaseResult[]> {
   return runCasesInVirtualTime({
     seed: 1,
     mutant: { name: 'faulty', ...mutation },
@@ -41,7 +41,7 @@ function run(
   });
 }
 
-const summarize = (result: TestResult): unknown => [
+const summarize = (result: CaseResult): unknown => [
   result.testCase.name,
   result.outcome === 'failed' ? result.rule : result.outcome,
 ];

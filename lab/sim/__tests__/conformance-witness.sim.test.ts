@@ -5,8 +5,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { allCases } from '../../conformance/cases/all-cases.ts';
 import { ignoreTestEnd } from '../../conformance/harness/outcome.ts';
-import type { TestResult } from '../../conformance/runner/test-result.ts';
-import { TestRunner } from '../../conformance/runner/test-runner.ts';
+import type { CaseResult } from '../../conformance/fixture/case-result.ts';
+import { CaseFixture } from '../../conformance/fixture/case-fixture.ts';
 import { stepsCase } from '../../conformance/steps/steps-case.ts';
 import type { Receivers, ReproducerStep } from '../../conformance/steps/steps.ts';
 import { stallMsMax } from '../../formats/plan/plan.ts';
@@ -17,7 +17,7 @@ import { courseBugs, forgettingOwnVote, confusesCommands } from '../testdata/cou
 
 type Node = Partial<ReturnType<typeof withVariants>>;
 
-function run(node: Node, ...names: readonly string[]): Promise<readonly TestResult[]> {
+function run(node: Node, ...names: readonly string[]): Promise<readonly CaseResult[]> {
   const cases = allCases.filter(({ name }) => names.includes(name));
   expect(cases).toHaveLength(names.length);
   return runCasesInVirtualTime({ seed: 1, mutant: { name: 'changed', ...node }, cases });
@@ -25,7 +25,7 @@ function run(node: Node, ...names: readonly string[]): Promise<readonly TestResu
 
 /** Returns the violated rule of each failure, and the outcome of every other test case, by name. */
 async function verdicts(node: Node, ...names: readonly string[]): Promise<Record<string, string>> {
-  const verdictOf = (result: TestResult): string =>
+  const verdictOf = (result: CaseResult): string =>
     result.outcome === 'failed' ? result.rule : result.outcome;
   const results = await run(node, ...names);
   return Object.fromEntries(results.map((result) => [result.testCase.name, verdictOf(result)]));
@@ -137,8 +137,8 @@ describe('in a scenario', () => {
   const append = (peers: Receivers): ReproducerStep => ({ do: 'append', writes: 2, peers });
   const outcomeOf = async (node: Node, steps: readonly ReproducerStep[]): Promise<string> => {
     const open = simulatedSingleNode({ seed: 1, mutant: { name: 'changed', ...node } });
-    await using runner = new TestRunner({ open });
-    return (await runner.run(stepsCase({ voters: 5, snapshotEntries: 8, steps }))).outcome;
+    await using fixture = new CaseFixture({ open });
+    return (await fixture.run(stepsCase({ voters: 5, snapshotEntries: 8, steps }))).outcome;
   };
 
   test('a new leader catches up a follower that rejects most requests', async () => {

@@ -1,8 +1,8 @@
 /** The reference node, a mutant or a variant in virtual time. */
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import { withExpectedFailures } from '../../check/expected/compare-run.ts';
-import type { ProbedProfile } from '../../conformance/runner/node-profiles.ts';
-import { TestRunner } from '../../conformance/runner/test-runner.ts';
+import type { ProbedProfile } from '../../conformance/fixture/node-profiles.ts';
+import { CaseFixture } from '../../conformance/fixture/case-fixture.ts';
 import { simulatedLimits, type PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
 import type { UnjudgedInfo } from '../../results/run-store/stored-run.ts';
 import { flag, labCommand } from '../../support/lab-command.ts';
@@ -49,11 +49,11 @@ export function referenceSimulator(program: Reference): Simulator {
       let profile: ProbedProfile | undefined;
       return async (testCase) => {
         if (profile === undefined) {
-          await using probing = new TestRunner({ open });
+          await using probing = new CaseFixture({ open });
           profile = await probing.profiles.standard(true);
         }
-        await using runner = new TestRunner({ open });
-        return await runWithProfile(runner, profile, testCase, options);
+        await using fixture = new CaseFixture({ open });
+        return await runWithProfile(fixture, profile, testCase, options);
       };
     },
   };

@@ -1,23 +1,23 @@
 /**
- * In virtual time, each test case gets a runner of its own. A shared runner would reuse its clusters, whose clocks and
+ * In virtual time, each test case gets a fixture of its own. A shared fixture would reuse its clusters, whose clocks and
  * random numbers depend on earlier test cases.
  */
 import type { TestCase } from '../../conformance/harness/test-case.ts';
-import type { ProbedProfile } from '../../conformance/runner/node-profiles.ts';
-import type { TestResult } from '../../conformance/runner/test-result.ts';
-import type { TestRunner, TestRunOptions } from '../../conformance/runner/test-runner.ts';
+import type { ProbedProfile } from '../../conformance/fixture/node-profiles.ts';
+import type { CaseResult } from '../../conformance/fixture/case-result.ts';
+import type { CaseFixture, FixtureRunOptions } from '../../conformance/fixture/case-fixture.ts';
 import { nextTurn } from '../world/virtual-time.ts';
 
-/** Runs a test case on a new runner, with the profile that another has probed. Resolves with undefined if it is interrupted. */
+/** Runs a test case on a new fixture, with the profile that another has probed. Resolves with undefined if it is interrupted. */
 export async function runWithProfile(
-  runner: TestRunner,
+  fixture: CaseFixture,
   profile: ProbedProfile,
   testCase: TestCase,
-  { signal, expected }: Pick<TestRunOptions, 'signal' | 'expected'>,
-): Promise<TestResult | undefined> {
+  { signal, expected }: Pick<FixtureRunOptions, 'signal' | 'expected'>,
+): Promise<CaseResult | undefined> {
   // Lets the process handle Ctrl-C.
   await nextTurn();
-  runner.profiles.adoptStandard(profile);
-  const result = await runner.run(testCase, { signal, expected });
+  fixture.profiles.adoptStandard(profile);
+  const result = await fixture.run(testCase, { signal, expected });
   return signal?.aborted === true ? undefined : result;
 }

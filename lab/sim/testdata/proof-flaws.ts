@@ -4,7 +4,7 @@ import { caseDiagram } from '../../conformance/report/case-diagram.ts';
 import type { TranscriptEntry } from '../../conformance/harness/transcript.ts';
 import { ruleRows } from '../../conformance/report/describe-failure.ts';
 import { mergedLines, transcriptSteps } from '../../conformance/report/transcript-lines.ts';
-import { failureHeadline, isDeviation, type TestResult } from '../../conformance/runner/test-result.ts';
+import { failureHeadline, isDeviation, type CaseResult } from '../../conformance/fixture/case-result.ts';
 import { markup } from '../../support/escape.ts';
 
 /** A proof is never cut. This limit only notices an assertion that cites nearly everything. */
@@ -30,7 +30,7 @@ function certainResponseTo(at: number, lines: readonly TranscriptEntry[]): Trans
 }
 
 /** Returns the properties that a result lacks, each with the name of its test case. */
-export function flawsOfProof(result: TestResult): string[] {
+export function flawsOfProof(result: CaseResult): string[] {
   if (!isDeviation(result)) return [];
   const { transcript, outcome, isTimeout, isCrash, rule } = result;
   const isInaction = outcome === 'advice' || isTimeout === true || rule === 'clients-answered';

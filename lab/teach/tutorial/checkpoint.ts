@@ -2,8 +2,8 @@
 import { listed } from '../../check/format.ts';
 import { catalogue } from '../../conformance/api/catalogue.ts';
 import { nodesStart } from '../../conformance/api/checks/start.ts';
-import { NodeNotTestable } from '../../conformance/runner/node-not-testable.ts';
-import { isWaivable } from '../../conformance/runner/test-result.ts';
+import { NodeNotTestable } from '../../conformance/fixture/node-not-testable.ts';
+import { isWaivable } from '../../conformance/fixture/case-result.ts';
 import { findException } from '../../formats/history/find-exception.ts';
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
 import {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from '@jest/globals';
 import { selectCases } from '../../conformance/cases/all-cases.ts';
-import { preconditionNotMet, type TestResult } from '../../conformance/runner/test-result.ts';
+import { preconditionNotMet, type CaseResult } from '../../conformance/fixture/case-result.ts';
 import { barriersOn, describeInBrowser, launchBrowser } from '../../results/report/testdata/browser.ts';
 import { runCasesInVirtualTime } from '../../sim/conformance.ts';
 import { mutantNamed } from '../../support/mutants.ts';
@@ -20,7 +20,7 @@ describeInBrowser('the report of a test case', () => {
   test('shows messages, states and the source line, moves one view at a time, and links to the step', async () => {
     const cases = [...selectCases('one-vote'), ...selectCases('late-append-deletes-nothing')];
     const ran = await runCasesInVirtualTime({ seed: 1, mutant: mutantNamed('votes-twice'), cases });
-    const results = ran.map((result): TestResult =>
+    const results = ran.map((result): CaseResult =>
       result.outcome === 'failed' ? { ...result, location } : { ...result, ...stuck },
     );
     await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-viewer-'));

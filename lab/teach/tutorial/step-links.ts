@@ -4,7 +4,7 @@
  */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { isUnmetCase, type TestResult } from '../../conformance/runner/test-result.ts';
+import { isUnmetCase, type CaseResult } from '../../conformance/fixture/case-result.ts';
 import { htmlPage } from '../../results/report/html-page.ts';
 import type { ViewerLink } from '../../results/report/viewer.ts';
 import { markup } from '../../support/escape.ts';
@@ -21,11 +21,11 @@ const fileOf = ({ id }: TutorialStep): string => `step-${id}.html`;
 /** Saves the steps of the test cases that did not hold in the report's folder, and returns the links to them. */
 export async function stepLinks(
   folder: string,
-  results: readonly TestResult[],
-): Promise<(result: TestResult) => ViewerLink | undefined> {
+  results: readonly CaseResult[],
+): Promise<(result: CaseResult) => ViewerLink | undefined> {
   const unmet = results.filter(isUnmetCase);
   const steps = unmet.length === 0 ? [] : await readSteps();
-  const stepOf = (result: TestResult): TutorialStep | undefined => {
+  const stepOf = (result: CaseResult): TutorialStep | undefined => {
     const rule = isUnmetCase(result) ? result.provenRule : undefined;
     return teachingStep(steps, { name: result.name, rule });
   };

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { caseViewerPage } from '../../../conformance/report/case-viewer.ts';
-import { isUnmetCase, type TestResult } from '../../../conformance/runner/test-result.ts';
+import { isUnmetCase, type CaseResult } from '../../../conformance/fixture/case-result.ts';
 import type { StageContext } from '../../../stages/stage.ts';
 import { replaceFile } from '../../../support/replace-file.ts';
 import { casesFolder } from './stored-check.ts';
@@ -11,7 +11,7 @@ import { casesFolder } from './stored-check.ts';
  * @returns the paths by test case
  */
 export async function saveViews(
-  results: readonly TestResult[],
+  results: readonly CaseResult[],
   { out }: StageContext,
 ): Promise<Map<string, string>> {
   const paths = new Map<string, string>();

@@ -4,16 +4,16 @@ import type { TestCase } from '../../../conformance/harness/test-case.ts';
 import { outputFile } from '../../../conformance/report/case-output.ts';
 import { titleOf } from '../../../conformance/report/describe-failure.ts';
 import { renderTranscript } from '../../../conformance/report/transcript-lines.ts';
-import { NodeNotTestable } from '../../../conformance/runner/node-not-testable.ts';
-import { failureOfCase } from '../../../conformance/runner/severity.ts';
+import { NodeNotTestable } from '../../../conformance/fixture/node-not-testable.ts';
+import { failureOfCase } from '../../../conformance/fixture/severity.ts';
 import {
   failureHeadline,
   isWaivable,
   skippedOutcome,
-  type FailedResult,
+  type CaseFailure,
   type PassedOrSkipped,
-  type TestResult,
-} from '../../../conformance/runner/test-result.ts';
+  type CaseResult,
+} from '../../../conformance/fixture/case-result.ts';
 import type { BuiltNode } from '../../../hosts/choose-cluster.ts';
 import { exceptionRows } from '../../../results/report/node-output.ts';
 import type { ConformanceEvidence } from '../../../conformance/stages/evidence.ts';
@@ -40,7 +40,7 @@ export function notRun(
   return withoutViolation(testCase, skippedOutcome('unmapped', obstacle));
 }
 
-export function storedCheck(result: TestResult, node: TestedNode): JobCheck {
+export function storedCheck(result: CaseResult, node: TestedNode): JobCheck {
   const { testCase, outcome } = result;
   switch (outcome) {
     case 'passed':
@@ -68,7 +68,7 @@ export function storedCheck(result: TestResult, node: TestedNode): JobCheck {
   }
 }
 
-function evidenceOf(result: FailedResult): Pick<JobCheck, 'seen' | 'diagnosis' | 'text' | 'output'> {
+function evidenceOf(result: CaseFailure): Pick<JobCheck, 'seen' | 'diagnosis' | 'text' | 'output'> {
   const { testCase, rule, expected, seen, transcript, isCrash, isTimeout, location, output } = result;
   const { severity, consequence } = failureOfCase(
     result,

@@ -10,7 +10,7 @@ import { fieldsAfter } from '../../../formats/recording/fields.ts';
 import { labRoot } from '../../../support/lab-root.ts';
 import { readSteps } from '../../tutorial/steps.ts';
 import { buildGuest, edited, writeSolution } from '../../tutorial/testing/solution.ts';
-import { caseKind } from '../../../conformance/runner/expected-results.ts';
+import { caseKind } from '../../../conformance/fixture/expected-results.ts';
 import { runChecks } from '../../../stages/checks/run-checks.ts';
 import { programCases } from '../simulator/program-cases.ts';
 import { simulateProgram } from '../program/simulate-program.ts';

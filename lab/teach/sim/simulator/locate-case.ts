@@ -5,7 +5,7 @@ import {
   isDeviation,
   type DeviationResult,
   type UnmetResult,
-} from '../../../conformance/runner/test-result.ts';
+} from '../../../conformance/fixture/case-result.ts';
 import type { Call } from '../../../formats/history/rpc.ts';
 import type { SourceLocation } from '../../../formats/source-location.ts';
 import type { SourceMap } from '../../../formats/recording/source-map.ts';

@@ -6,7 +6,7 @@ import { readSteps } from '../../tutorial/steps.ts';
 import { buildGuest, writeSolution } from '../../tutorial/testing/solution.ts';
 import { GuestEnded, type Guest } from '../guest/guest.ts';
 import { openGuest } from '../guest/open-guest.ts';
-import { caseKind } from '../../../conformance/runner/expected-results.ts';
+import { caseKind } from '../../../conformance/fixture/expected-results.ts';
 import { runChecks } from '../../../stages/checks/run-checks.ts';
 import { programCases } from './program-cases.ts';
 import { SimulationError } from '../../../sim/simulator/simulation-error.ts';

@@ -1,22 +1,22 @@
 /** Runs conformance test cases against course code or a guest in virtual time. */
 import { realNode } from '../../../conformance/harness/settings.ts';
 import type { TestCase } from '../../../conformance/harness/test-case.ts';
-import { NodeNotTestable } from '../../../conformance/runner/node-not-testable.ts';
+import { NodeNotTestable } from '../../../conformance/fixture/node-not-testable.ts';
 import {
   unprobedProfile,
   type ProbedProfile,
   type UnfinishedNode,
-} from '../../../conformance/runner/node-profiles.ts';
-import { withShortStall } from '../../../conformance/runner/short-stall.ts';
-import { isUnmetCase, type TestResult, type UnmetResult } from '../../../conformance/runner/test-result.ts';
-import { needsSnapshot, resultIfNotRunnable } from '../../../conformance/runner/test-runner.ts';
+} from '../../../conformance/fixture/node-profiles.ts';
+import { withShortStall } from '../../../conformance/fixture/short-stall.ts';
+import { isUnmetCase, type CaseResult, type UnmetResult } from '../../../conformance/fixture/case-result.ts';
+import { needsSnapshot, resultIfNotRunnable } from '../../../conformance/fixture/case-fixture.ts';
 import type { RunSimulatedCase } from '../../../conformance/stages/case-simulator.ts';
 import { isGuest } from '../guest/guest.ts';
 import type { SourceTrace } from '../../../formats/recording/program-run.ts';
 import { locate } from '../../../explain/marks/locate.ts';
 import { requireNoForbiddenCall } from '../program/guest-errors.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
-import { runAlone, withNewRunner, type Ended, type RunCase } from './case-runner.ts';
+import { runAlone, withNewFixture, type Ended, type RunCase } from './run-alone.ts';
 import { locateCase, located, traceOf, traceOfProbe, type Locate } from './replay-case.ts';
 import { beyondLimit, failIfHung, prolonged } from './stuck-cases.ts';
 import { SuiteWork, workMaxOf } from './suite-work.ts';
@@ -49,7 +49,7 @@ export function programCases(
     const withSnapshot = unfinished === undefined || needsSnapshot(testCase);
     const profile =
       profiles.get(withSnapshot) ??
-      (await withNewRunner(options, (runner) => runner.profiles.standard(withSnapshot)));
+      (await withNewFixture(options, (fixture) => fixture.profiles.standard(withSnapshot)));
     profiles.set(withSnapshot, profile);
     return profile;
   };
@@ -104,10 +104,10 @@ export function programCases(
 
   /** Course code may have hung in the test case, or in the probe that was to record a snapshot for it. */
   async function hangBehind(
-    result: TestResult,
+    result: CaseResult,
     { commands }: ProbedProfile,
     run: RunCase,
-  ): Promise<TestResult | undefined> {
+  ): Promise<CaseResult | undefined> {
     const { testCase, transcript } = result;
     // A limit leaves no transcript. A correct node may hold its lock while its disk is stalled.
     if (transcript.length === 0 || testCase.failsDisk === true) return undefined;
@@ -131,6 +131,6 @@ function withProbeEvidence(result: UnmetResult, { failure }: ProbedProfile): Unm
 }
 
 /** A checkpoint requires what is otherwise only advice, and also stops at a test case that gets stuck. */
-function isShown(result: TestResult, unfinished: UnfinishedNode | undefined): result is UnmetResult {
+function isShown(result: CaseResult, unfinished: UnfinishedNode | undefined): result is UnmetResult {
   return unfinished === undefined ? result.outcome === 'failed' : isUnmetCase(result);
 }

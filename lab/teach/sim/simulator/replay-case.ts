@@ -3,9 +3,9 @@ import type { RaftRuleName } from '../../../check/rules/rules.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { realNode } from '../../../conformance/harness/settings.ts';
 import type { TestCase } from '../../../conformance/harness/test-case.ts';
-import { NodeNotTestable } from '../../../conformance/runner/node-not-testable.ts';
-import { endedInStall } from '../../../conformance/runner/short-stall.ts';
-import { isDeviation, type TestResult, type UnmetResult } from '../../../conformance/runner/test-result.ts';
+import { NodeNotTestable } from '../../../conformance/fixture/node-not-testable.ts';
+import { endedInStall } from '../../../conformance/fixture/short-stall.ts';
+import { isDeviation, type CaseResult, type UnmetResult } from '../../../conformance/fixture/case-result.ts';
 import { isGuest } from '../guest/guest.ts';
 import type { SourceTrace } from '../../../formats/recording/program-run.ts';
 import { locate, type Located } from '../../../explain/marks/locate.ts';
@@ -13,7 +13,7 @@ import { nondeterminism } from '../program/guest-errors.ts';
 import { SimCluster } from '../../../sim/cluster/sim-cluster.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
 import { nsPerMs } from '../../../sim/world/virtual-time.ts';
-import { withNewRunner, type RunCase, type RunnerOptions } from './case-runner.ts';
+import { withNewFixture, type RunCase, type AloneOptions } from './run-alone.ts';
 
 const emptyTrace: SourceTrace = { events: [], steps: [], applied: [], crashes: [], deadlocks: [] };
 
@@ -23,10 +23,10 @@ export type Locate = (
   trace: SourceTrace,
 ) => UnmetResult['location'];
 
-export async function traceOfProbe(options: RunnerOptions, withSnapshot: boolean): Promise<SourceTrace> {
+export async function traceOfProbe(options: AloneOptions, withSnapshot: boolean): Promise<SourceTrace> {
   const traced: SimCluster[] = [];
-  const end = await withNewRunner({ ...options, traced }, (runner) =>
-    runner.profiles.standard(withSnapshot).catch((error: unknown) => {
+  const end = await withNewFixture({ ...options, traced }, (fixture) =>
+    fixture.profiles.standard(withSnapshot).catch((error: unknown) => {
       if (!(error instanceof NodeNotTestable)) throw error;
     }),
   );
@@ -44,7 +44,7 @@ export async function located(
 ): Promise<UnmetResult> {
   const { result, trace } = await traceOf(testCase, run);
   if (result === undefined) return failure;
-  const isSame = (again: TestResult = failure): boolean =>
+  const isSame = (again: CaseResult = failure): boolean =>
     again.outcome === failure.outcome && again.ms === failure.ms;
   if ((isSame(result) || endedInStall(result)) && trace !== undefined)
     return { ...failure, ...locateCase(program, failure, trace, byNames) };
@@ -86,7 +86,7 @@ function suspectedRule(failure: UnmetResult): RaftRuleName | undefined {
 export async function traceOf(
   testCase: TestCase,
   run: RunCase,
-): Promise<{ readonly result: TestResult | undefined; readonly trace?: SourceTrace }> {
+): Promise<{ readonly result: CaseResult | undefined; readonly trace?: SourceTrace }> {
   const attempts: { readonly cluster: Cluster; readonly startNs: number }[] = [];
   const noting: TestCase['run'] = (harness) => {
     const { cluster, time } = harness;

@@ -5,8 +5,8 @@ import type { TestCase } from '../../../conformance/harness/test-case.ts';
 import {
   preconditionNotMet,
   resultWithoutRun,
-  type TestResult,
-} from '../../../conformance/runner/test-result.ts';
+  type CaseResult,
+} from '../../../conformance/fixture/case-result.ts';
 import { isGuest } from '../guest/guest.ts';
 import type { Deadlock, ExceededLimit, SourceTrace } from '../../../formats/recording/program-run.ts';
 import { nameOf, sourcesOf } from '../../../explain/marks/source-lines.ts';
@@ -22,7 +22,7 @@ export function beyondLimit(
   { sources = [] }: SimulatedProgram,
   testCase: TestCase,
   { message, at }: Pick<ExceededLimit, 'message' | 'at'>,
-): TestResult {
+): CaseResult {
   return resultWithoutRun(testCase, {
     ...preconditionNotMet("n1 stays within the simulator's limits", message),
     location: at && locationOf({ atNs: 0, at, did: 'was busy here' }, realNode, sourcesOf(sources)),
@@ -32,9 +32,9 @@ export function beyondLimit(
 /** Returns the result as a failure if the trace shows that the node hung. */
 export function failIfHung(
   program: SimulatedProgram,
-  { name, testCase, ms, transcript, output }: TestResult,
+  { name, testCase, ms, transcript, output }: CaseResult,
   trace: SourceTrace,
-): TestResult | undefined {
+): CaseResult | undefined {
   const sources = sourcesOf(program.sources ?? []);
   const [action] = [
     ...trace.crashes.flatMap((crash) => (crash.isHang ? crashActions(crash, trace, sources) : [])),

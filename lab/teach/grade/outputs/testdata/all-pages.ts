@@ -2,7 +2,7 @@
 import type { Run } from '../../../../check/facts/facts.ts';
 import { judge } from '../../../../check/verdict.ts';
 import { selectCases } from '../../../../conformance/cases/all-cases.ts';
-import type { TestResult } from '../../../../conformance/runner/test-result.ts';
+import type { CaseResult } from '../../../../conformance/fixture/case-result.ts';
 import { renderHtml } from '../../../../results/report/html.ts';
 import { renderResults } from '../../../../results/report/results.ts';
 import type { RunInfo } from '../../../../results/report/run-info.ts';
@@ -71,7 +71,7 @@ function runPages(text: string): Pages {
 
 function conformancePages(text: string): Pages {
   const results = selectCases('one-vote').flatMap((testCase) =>
-    ['new', 'expected'].map((name): TestResult => ({
+    ['new', 'expected'].map((name): CaseResult => ({
       name: name + text,
       testCase: { ...testCase, name: name + text, says: text },
       outcome: 'failed',

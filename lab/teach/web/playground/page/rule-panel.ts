@@ -5,7 +5,7 @@ import { mutants } from '../../../../support/mutants.ts';
 import { caseDiagram } from '../../../../conformance/report/case-diagram.ts';
 import { casesWithoutCrashPoints } from '../../../../conformance/cases/all-cases.ts';
 import { mergedLines, renderTranscript } from '../../../../conformance/report/transcript-lines.ts';
-import { isDeviation, type TestResult } from '../../../../conformance/runner/test-result.ts';
+import { isDeviation, type CaseResult } from '../../../../conformance/fixture/case-result.ts';
 import { find } from '../../../../support/page/elements.ts';
 import type { Translate } from './texts.ts';
 import type { EventOn, Rendered, ViewContext } from './view-context.ts';
@@ -32,7 +32,7 @@ export function rulePanel({ testResult, translate, handlers }: ViewContext): Ren
   </details>`;
 }
 
-function resultSection(result: TestResult, translate: Translate): Rendered {
+function resultSection(result: CaseResult, translate: Translate): Rendered {
   const { outcome, transcript } = result;
   return html`<p role="status" class=${outcome === 'passed' ? 'pass' : outcome === 'failed' ? 'fail' : ''}>
       <b>${translate(outcome)}</b>

@@ -1,6 +1,6 @@
 /** What the parts of the page are rendered from. */
 import type { nothing, TemplateResult } from 'lit-html';
-import type { TestResult } from '../../../../conformance/runner/test-result.ts';
+import type { CaseResult } from '../../../../conformance/fixture/case-result.ts';
 import type { NodeId } from '../../../../formats/history/history.ts';
 import type { Language } from '../../../../explain/story/text.ts';
 import type { PlaygroundAction } from '../actions.ts';
@@ -13,7 +13,7 @@ export interface PageState {
   language: Language;
   isBusy: boolean;
   notice: 'copied' | 'badLink' | undefined;
-  testResult: TestResult | undefined;
+  testResult: CaseResult | undefined;
 }
 
 export interface Handlers {

@@ -2,8 +2,8 @@
 import { raftRules } from '../../../../check/rules/rules.ts';
 import { realNode } from '../../../../conformance/harness/settings.ts';
 import { caseViewerPage } from '../../../../conformance/report/case-viewer.ts';
-import { NodeNotTestable } from '../../../../conformance/runner/node-not-testable.ts';
-import { isUnmetCase } from '../../../../conformance/runner/test-result.ts';
+import { NodeNotTestable } from '../../../../conformance/fixture/node-not-testable.ts';
+import { isUnmetCase } from '../../../../conformance/fixture/case-result.ts';
 import type { NodeLogs } from '../../../../formats/history/free-form-lines.ts';
 import type { Recording } from '../../../../formats/recording/recording.ts';
 import type { Row } from '../../../../results/report/failure-screen.ts';

@@ -2,9 +2,9 @@
 import type { Harness } from '../../../conformance/harness/harness.ts';
 import type { TestCase } from '../../../conformance/harness/test-case.ts';
 import { lastExchanges, transcriptSteps } from '../../../conformance/report/transcript-lines.ts';
-import type { ProbedProfile, UnfinishedNode } from '../../../conformance/runner/node-profiles.ts';
-import type { TestResult } from '../../../conformance/runner/test-result.ts';
-import { TestRunner } from '../../../conformance/runner/test-runner.ts';
+import type { ProbedProfile, UnfinishedNode } from '../../../conformance/fixture/node-profiles.ts';
+import type { CaseResult } from '../../../conformance/fixture/case-result.ts';
+import { CaseFixture } from '../../../conformance/fixture/case-fixture.ts';
 import { isGuest } from '../guest/guest.ts';
 import type { ExceededLimit, SourceTrace } from '../../../formats/recording/program-run.ts';
 import { programCluster } from '../program/program-cluster.ts';
@@ -21,10 +21,10 @@ const seed = 1;
 
 export type Ended<Result> = { readonly result: Result } | { readonly limit: ExceededLimit };
 
-/** Resolves with undefined if it is interrupted. `traced` is as in `RunnerOptions`. */
-export type RunCase = (testCase: TestCase, traced?: SimCluster[]) => Promise<TestResult | undefined>;
+/** Resolves with undefined if it is interrupted. `traced` is as in `AloneOptions`. */
+export type RunCase = (testCase: TestCase, traced?: SimCluster[]) => Promise<CaseResult | undefined>;
 
-export interface RunnerOptions {
+export interface AloneOptions {
   readonly program: SimulatedProgram;
   readonly unfinished: UnfinishedNode | undefined;
   readonly work: SuiteWork;
@@ -33,7 +33,7 @@ export interface RunnerOptions {
 }
 
 export async function runAlone(
-  options: RunnerOptions,
+  options: AloneOptions,
   profile: ProbedProfile,
   testCase: TestCase,
   signal: AbortSignal,
@@ -43,9 +43,9 @@ export async function runAlone(
     void harness.cluster.exceededLimit?.then(() => (progress ??= progressOf(harness)));
     return testCase.run(harness);
   };
-  const end = await withNewRunner(
+  const end = await withNewFixture(
     options,
-    (runner) => runWithProfile(runner, profile, { ...testCase, run }, { signal }),
+    (fixture) => runWithProfile(fixture, profile, { ...testCase, run }, { signal }),
     () => ({ name: `the test case ${testCase.name}`, ...progress }),
   );
   return 'limit' in end
@@ -71,16 +71,16 @@ const probe = (): StoppedTest => ({
 });
 
 /** Returns the result of `use`, or the limit of the simulator that the node exceeded. */
-export async function withNewRunner<Result>(
-  { program, unfinished, work, traced }: RunnerOptions,
-  use: (runner: TestRunner) => Promise<Result>,
+export async function withNewFixture<Result>(
+  { program, unfinished, work, traced }: AloneOptions,
+  use: (fixture: CaseFixture) => Promise<Result>,
   stoppedTest = probe,
 ): Promise<Ended<Result>> {
   const [clusters, recordsStacks] = [traced ?? [], traced !== undefined];
   const node = { program, recordsStacks, budget: work.caseBudget(), stalls: 'none' } as const;
   const firstLimit = (): ExceededLimit | undefined =>
     clusters.find(({ limit }) => limit !== undefined)?.limit;
-  await using runner = new TestRunner(
+  await using fixture = new CaseFixture(
     {
       labSyncsWrites: !isGuest(program),
       open(settings) {
@@ -93,13 +93,13 @@ export async function withNewRunner<Result>(
     },
     { isUnfinished: unfinished !== undefined },
   );
-  const [end] = await Promise.allSettled([use(runner)]);
+  const [end] = await Promise.allSettled([use(fixture)]);
   for (const cluster of clusters) work.add(cluster);
   const limit = firstLimit();
   const replay = async (): Promise<SourceTrace['events']> => {
     const again: SimCluster[] = [];
     // The tracer ends an endless loop with an exception, which `use` may pass on.
-    await Promise.allSettled([withNewRunner({ program, unfinished, work, traced: again }, use)]);
+    await Promise.allSettled([withNewFixture({ program, unfinished, work, traced: again }, use)]);
     return again[clusters.findIndex((cluster) => cluster.limit !== undefined)]?.observed.events ?? [];
   };
   if (!recordsStacks) await requireWithinLimitsOrRecord(program, limit, stoppedTest(), replay);
