@@ -8,6 +8,7 @@ import type { Browser, Page } from 'playwright-core';
 import { barriersOn, describeInBrowser, launchBrowser } from '../../lab/results/report/testdata/browser.ts';
 import { pyodideFiles } from '../../lab/teach/web/runtime/pyodide-files.ts';
 import type { TutorialContent } from '../../lab/teach/web/tutorial/content.ts';
+import { sampled } from '../../lab/support/testing/sampled.ts';
 
 const playground = 'docs/playground/index.html';
 /** The test intercepts all requests, so this host is never contacted. */
@@ -90,7 +91,7 @@ describeInBrowser('the site', () => {
     // Pages that only show a file's text have no scripts, so they are not opened.
     const appPages = pages.filter((file) => readFileSync(join(folder, file), 'utf8').includes('id="app"'));
     expect(appPages.length).toBeGreaterThan(50);
-    for (const file of appPages) await open(`${home}${file}`);
+    for (const file of sampled(appPages, (_, at) => at % 20 === 0)) await open(`${home}${file}`);
     expect(problems).toEqual([]);
   });
 

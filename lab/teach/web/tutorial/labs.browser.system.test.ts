@@ -7,6 +7,7 @@ import { describeInBrowser } from '../../../results/report/testdata/browser.ts';
 import { readSteps } from '../../tutorial/steps.ts';
 import { explained, solutionOf } from './testing/tutorial-page.ts';
 import { serveSite } from './testdata/served-site.ts';
+import { sampled } from '../../../support/testing/sampled.ts';
 
 const steps = await readSteps();
 
@@ -17,7 +18,8 @@ describeInBrowser("the tutorial's page", () => {
     const tab = await site.open();
     const { page } = tab;
     // Each check is cancelled after its first step, because the earlier steps and the searches take minutes in all.
-    for (const { id } of steps.filter((step) => step.id.endsWith('.1'))) {
+    const firstSteps = steps.filter((step) => step.id.endsWith('.1'));
+    for (const { id } of sampled(firstSteps, (step) => step.id === '2.1')) {
       await tab.startFrom(id);
       await page.waitForSelector(explained);
       expect(await page.getAttribute('#failure', 'data-step')).toBe(id);
