@@ -1,7 +1,8 @@
 /** Every entry point gives a node the same outcome and source line, and the replay of each lost point fails. */
-import { globSync } from 'node:fs';
-import { join } from 'node:path';
+import { globSync, realpathSync } from 'node:fs';
+import { join, dirname } from 'node:path';
 import { readFile, appendFile } from 'node:fs/promises';
+import { execFileSync } from 'node:child_process';
 import { expect, test } from '@jest/globals';
 import { runConformanceTests } from '../../testkit/index.ts';
 import { raftLab } from '../testdata/command-line.ts';
@@ -11,6 +12,7 @@ import { testWith } from '../../support/testing/test-with.ts';
 import { readSteps, stepsNamed } from '../../teach/tutorial/steps.ts';
 import { firstUnmet } from '../../teach/tutorial/testing/first-unmet.ts';
 import { buildGuest, lineOf } from '../../teach/tutorial/testing/solution.ts';
+import { withVariables } from '../../support/testing/with-variables.ts';
 
 const twoVotes = { testCase: 'one-vote', rule: 'one-vote-a-term' };
 const rubricFor = ({ testCase }: typeof twoVotes) => {
@@ -147,6 +149,9 @@ test('an advisory test case does not excuse a leader without a majority', async 
 });
 
 test('grading a lab runs its search', async () => {
+  // A crash counts only on the required Python, and a submission cannot use a version manager in root's home.
+  const python = execFileSync('python3', ['-c', 'import sys; print(sys.executable)'], { encoding: 'utf8' });
+  using _ = withVariables({ PATH: `${dirname(realpathSync(python.trim()))}:${process.env.PATH}` });
   const lab = await LabFixture.create();
   // Only the search runs n2 for several terms.
   await lab.writeStarter('1.4', '"""Called every 10 ms."""', 'assert ME != "n2" or self.current_term < 5');
