@@ -9,7 +9,6 @@ import { NodeNotTestable } from '../../lab/conformance/fixture/node-not-testable
 import { runCasesOn } from '../../lab/conformance/fixture/case-batches.ts';
 import type { CaseResult } from '../../lab/conformance/fixture/case-result.ts';
 import { CaseFixture } from '../../lab/conformance/fixture/case-fixture.ts';
-import { asOneCheck } from '../../lab/stages/selection/one-check.ts';
 import { violationOf } from '../../lab/sim/simulator/shrink-plan.ts';
 import { searchPlan } from '../../lab/formats/plan/generate/plan-shape.ts';
 import { failureToExplain } from '../../lab/explain/story/build-story.ts';
@@ -20,6 +19,7 @@ import { searchSetup } from '../../lab/sim/sim-plan.ts';
 import { simulateReference } from '../../lab/sim/sim-run.ts';
 import { referencePlanLimits } from '../../lab/sim/simulator/reference-simulator.ts';
 import type { ChangedNode } from '../../lab/sim/reference/world.ts';
+import { asOneCheck } from '../../lab/stages/findings.ts';
 
 /** The name under which a seed of the search is listed among the test cases. */
 export const searchCaseName = 'search';

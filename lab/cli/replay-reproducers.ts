@@ -19,6 +19,7 @@ import { verdictOf, type EndedStage } from '../stages/run-stages.ts';
 import { reproducersFormat, toJunit } from '../stages/stage-junit.ts';
 import { untestedTopics } from '../stages/stage-lines.ts';
 import { buildTestbed } from '../prepare/build-testbed.ts';
+import { screenOf } from '../stages/findings.ts';
 import { usage } from '../support/lab-error.ts';
 import { signatures } from '../support/lab-files.ts';
 import { openOutputFile } from '../support/open-output-file.ts';
@@ -156,7 +157,8 @@ interface Replay extends Pick<ReplayEvidence, 'result'> {
 
 function describeReplay({ file, reproducer, result, ms, spec, stage }: Replay): string {
   const outcome = renderReplay(result, ms, countExpected(stage) > 0);
-  const links = (stage.screen ? linkRows(stage.screen) : []).map(([label, text]) => `      ${label} ${text}`);
+  const screen = screenOf(stage);
+  const links = (screen ? linkRows(screen) : []).map(([label, text]) => `      ${label} ${text}`);
   return [file, renderSteps(reproducer), outcome, `      tested ${describeNode(spec)}`, ...links].join('\n');
 }
 
@@ -165,9 +167,10 @@ function firstFailure(
   replays: readonly Replay[],
   comparison: Comparison | undefined,
 ): FailureScreen | undefined {
-  const [first, ...others] = replays.flatMap(({ file, stage }) =>
-    outcomeOf(stage) === 'failed' && stage.screen !== undefined ? { file, screen: stage.screen } : [],
-  );
+  const [first, ...others] = replays.flatMap(({ file, stage }) => {
+    const screen = screenOf(stage);
+    return outcomeOf(stage) === 'failed' && screen !== undefined ? { file, screen } : [];
+  });
   if (first === undefined) return undefined;
   const passed = replays.filter(({ result }) => result.outcome === 'passed').length;
   const inconclusive = replays.flatMap(({ file: name, result }) =>

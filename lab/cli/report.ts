@@ -15,6 +15,7 @@ import { failedScenarioFile } from '../results/report/failed-scenario.ts';
 import { savedTestFile } from '../results/run-store/saved-test.ts';
 import { readStoredResults } from '../results/run-store/stored-results.ts';
 import type { UnjudgedInfo } from '../results/run-store/stored-run.ts';
+import { screenOf } from '../stages/findings.ts';
 import { terminalLanguage, type CheckedRun } from '../stages/run-result.ts';
 import { exitCodeOf, type StageResult } from '../stages/result.ts';
 import { labCommand, replayCommand } from '../support/lab-command.ts';
@@ -33,8 +34,8 @@ interface PrintOptions {
 /** @returns the exit code */
 export async function printRun(stage: StageResult<CheckedRun>, options: PrintOptions): Promise<number> {
   const { json, expected, isQuietIfPassed = false } = options;
-  const { screen, evidence } = stage;
-  const { whole, judgement, info, results } = evidence;
+  const { whole, judgement, info, results } = stage.evidence;
+  const screen = screenOf(stage);
   const exitCode = exitCodeOf(stage);
   if (json) printLine(JSON.stringify(results, null, 2));
   else if (judgement.verdict === 'undecided' && info.isInterrupted === true)

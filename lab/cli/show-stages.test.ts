@@ -30,14 +30,14 @@ function failing(name: string, severity: Severity, evidence = `<evidence of ${na
     replay: `raft-lab replay ${name}.json`,
     links: [],
   };
-  const checks = [failedCheck(name, 'safety', '')];
   const findings = [{ name, severity, consequence: `<${name} is listed>`, screen }];
+  const checks = [{ ...failedCheck(name, 'safety', ''), findings }];
   return {
     name,
     isVirtual: true,
     run() {
       process.stdout.write(`<${name} runs>`);
-      return Promise.resolve({ checks, findings, screen, summary: '', evidence: undefined });
+      return Promise.resolve({ checks, summary: '', evidence: undefined });
     },
   };
 }

@@ -9,6 +9,7 @@ import {
 } from '../results/report/failure-screen.ts';
 import { interruptLines, passLines } from '../results/report/outcome-screen.ts';
 import type { RunWatcher } from '../stages/cluster/run-watcher.ts';
+import { findingsIn } from '../stages/findings.ts';
 import { withPythonNote } from '../stages/python-note.ts';
 import { exitCodeOf, isUnmet, outcomeOf } from '../stages/result.ts';
 import type { EndedStage, StageSource, VerifyOutcome } from '../stages/run-stages.ts';
@@ -146,7 +147,7 @@ async function withProgress(
       onStop: (stage) => void running.delete(stage),
       onEnd(_stage, result) {
         if (result === undefined) return;
-        first ??= result.findings?.[0]?.screen;
+        first ??= findingsIn(result)[0]?.screen;
         if (context.signal.aborted ? isUnmet(result) : hasLine(built, result))
           print(stageLine(result, terminalOptions()));
       },

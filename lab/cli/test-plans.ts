@@ -3,12 +3,12 @@ import { statSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { totalMs } from '../results/report/run-info.ts';
+import { asOneCheck, screenOf } from '../stages/findings.ts';
 import { EvidenceCopies } from '../stages/report/evidence-copies.ts';
 import { writeVerifyReport } from '../stages/report/write-verify-report.ts';
 import { exitCodeOf, outcomeOf, type StageResult } from '../stages/result.ts';
 import type { CheckedRun } from '../stages/run-result.ts';
 import { verdictOf, type EndedStage, type VerifyOutcome } from '../stages/run-stages.ts';
-import { asOneCheck } from '../stages/selection/one-check.ts';
 import { verdictWord } from '../stages/stage-lines.ts';
 import { removeStageReports, summaryFile, verifyFile, writeCiReports } from '../stages/stage-reports.ts';
 import { usage } from '../support/lab-error.ts';
@@ -63,7 +63,7 @@ export async function testPlans<File extends { readonly file: string }>(
     const stage = ended(planFile.file, await runner.run(planFile));
     stages[at] = stage;
     copies.add(stage);
-    if (outcomeOf(stage) === 'failed') runner.logLine(`${stage.name} failed: ${stage.screen?.headline}`);
+    if (outcomeOf(stage) === 'failed') runner.logLine(`${stage.name} failed: ${screenOf(stage)?.headline}`);
     await writeReports();
   }
   await writeVerifyReport(runner.out, runner.node, verdictOf(stages), copies);
@@ -90,7 +90,7 @@ function ended(name: string, result: StageResult<CheckedRun> | VerifyOutcome): E
     const [stage = notRun(name)] = result.stages;
     return { ...stage, name, checks: [asOneCheck(name, stage.checks)] };
   }
-  const { checks, screen, untested, evidence } = result;
+  const { checks, untested, evidence } = result;
   const { directory, durationsMs } = evidence.info;
   const ms = totalMs(durationsMs);
   return {
@@ -98,7 +98,6 @@ function ended(name: string, result: StageResult<CheckedRun> | VerifyOutcome): E
     ms,
     summary: directory,
     checks: [asOneCheck(name, checks)],
-    screen,
     untested,
     evidence: undefined,
   };

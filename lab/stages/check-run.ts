@@ -1,5 +1,4 @@
 /** The last step of every run, real or simulated, new or stored: the verdict and the reports. */
-import type { CheckResult } from '../check/check-result.ts';
 import { reportedJudgement, withExpectedFailures } from '../check/expected/compare-run.ts';
 import type { Run } from '../check/facts/facts.ts';
 import { lateLines } from '../check/notes/late-lines.ts';
@@ -11,10 +10,10 @@ import { describeProxy } from '../results/report/skips.ts';
 import { writeReports } from '../results/report/write-reports.ts';
 import { judgeStored, type UnjudgedInfo } from '../results/run-store/stored-run.ts';
 import { LabError } from '../support/lab-error.ts';
-import type { StageResult } from './result.ts';
+import { asOneCheck } from './findings.ts';
+import type { StageCheck, StageResult } from './result.ts';
 import { runResult, type CheckedRun } from './run-result.ts';
 import { verdictOf, type VerifyOutcome } from './run-stages.ts';
-import { asOneCheck } from './selection/one-check.ts';
 import { otherFailureNote } from './shrink/failure-kind.ts';
 import type { JunitFormat } from './stage-junit.ts';
 import { writeCiReports } from './stage-reports.ts';
@@ -81,7 +80,7 @@ export function runReport(stage: StageResult<CheckedRun>): readonly [VerifyOutco
   const { judgement, results } = stage.evidence;
   const { run, verdict, seed, cluster, proxy, nodes, node, notes, durationsMs } = results;
   const endedEarly = judgement.verdict === 'fail' && !judgement.facts.phases.has('recover');
-  const checks = stage.checks.map((check): CheckResult => {
+  const checks = stage.checks.map((check): StageCheck => {
     if (check.outcome === 'failed' && check.isExpected === true)
       return { ...check, name: `${check.name}/${check.evidence[0]?.harm ?? check.rule ?? 'expected'}` };
     if (!endedEarly || check.outcome !== 'inconclusive' || check.cause === 'lab') return check;
@@ -90,7 +89,7 @@ export function runReport(stage: StageResult<CheckedRun>): readonly [VerifyOutco
   // The runs of all scenario files have the same properties, so only this test tells a CI system which one failed.
   const [scenario, ...others] = judgement.facts.plan.scenarios ?? [];
   if (scenario !== undefined && others.length === 0)
-    checks.push(asOneCheck(`scenario/${scenario.name}`, checks));
+    checks.push({ ...asOneCheck(`scenario/${scenario.name}`, checks), findings: [] });
   const ms = totalMs(durationsMs);
   const properties = {
     run,

@@ -6,15 +6,9 @@ import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
 import { LabError } from '../support/lab-error.ts';
 import { readText } from '../support/read-text.ts';
+import { failedName, findingsIn, withRunFindings } from './findings.ts';
 import { runCopies } from './pool/run-copies.ts';
-import {
-  countExpected,
-  failedName,
-  outcomeOf,
-  skippedChecks,
-  skippedStage,
-  type StageResult,
-} from './result.ts';
+import { countExpected, outcomeOf, skippedChecks, skippedStage, type StageResult } from './result.ts';
 import type { StageGroups } from './run-stages.ts';
 import {
   deleteSavedFailure,
@@ -78,8 +72,8 @@ async function rerunScenario(
     throw error;
   }
   if (outcomeOf(stage) === 'failed') {
-    const findings = stage.findings?.map((finding) => ({ ...finding, scenario: file }));
-    return { ...stage, findings, summary: `not fixed: ${failedName(stage)}` };
+    const findings = findingsIn(stage).map((finding) => ({ ...finding, scenario: file }));
+    return { ...withRunFindings(stage, findings), summary: `not fixed: ${failedName(stage)}` };
   }
   if (outcomeOf(stage) !== 'passed') return notReplayed(file, stage.summary);
   const summary = `${countExpected(stage) > 0 ? 'fails as expected' : 'no longer fails'}: ${failed}`;
@@ -111,7 +105,7 @@ export async function withReruns(node: RecordedNode, out: string, groups: StageG
       const outcome = outcomeOf(result);
       if (outcome !== 'failed' && (outcome !== 'passed' || context.signal.aborted)) return result;
       if (rerun !== undefined) await deleteSavedFailure(rerun);
-      const scenario = result.results?.cluster === 'sim' ? undefined : result.findings?.[0]?.scenario;
+      const scenario = result.run?.results.cluster === 'sim' ? undefined : findingsIn(result)[0]?.scenario;
       if (outcome === 'failed' && (await savedReproducersOf(out, record, [stage.name])).length === 0)
         await saveRerun(out, stage.name, {
           node: record.node,

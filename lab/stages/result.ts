@@ -9,9 +9,8 @@ import type { LocalReads } from '../formats/history/history.ts';
 import type { Recording } from '../formats/recording/recording.ts';
 import type { SourceLocation } from '../formats/source-location.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
-import type { HeldGroup } from '../results/report/held.ts';
-import type { Results } from '../results/report/results.ts';
 import type { Skip } from '../support/check-outcome.ts';
+import type { CheckedRun } from './run-result.ts';
 
 /** The failures that violate one rule, or show at one source line. */
 export interface Finding extends RatedFailure {
@@ -33,6 +32,8 @@ export interface Finding extends RatedFailure {
   readonly scenario?: string | undefined;
   /** Explains this finding alone. */
   readonly screen: FailureScreen;
+  /** Its place among the findings of its stage, which the order of the checks does not give. By default, the first. */
+  readonly rank?: number;
   /** Set in a verdict: the stage that found it, and the findings of other stages with the same rule or line. */
   readonly stage?: string;
   readonly related?: readonly Finding[];
@@ -50,26 +51,29 @@ export interface SearchWork {
   readonly setupMs: number;
 }
 
+/** A check with its explanation. `findings.ts` derives the findings and the screen of a stage from these. */
+export type StageCheck = CheckResult & {
+  /** The failures of Raft that this check shows best. */
+  readonly findings?: readonly Finding[] | undefined;
+  /** Explains a check without findings, such as one that is inconclusive or has got a malformed response. */
+  readonly screen?: FailureScreen | undefined;
+  /** The test that has failed, if the check has the name of a file or of a group of tests. */
+  readonly failedTest?: string | undefined;
+};
+
+/** The checks of a stage, and what only the stage knows. */
 export interface StageResult<Evidence = unknown> {
-  readonly checks: readonly CheckResult[];
+  readonly checks: readonly StageCheck[];
   /** The text of the stage's line. */
   readonly summary: string;
   /** What a pass of the stage shows, as a plain sentence. */
   readonly shows?: string | undefined;
   /** The path of the stage's own page, which a later stage may overwrite. */
   readonly report?: string | undefined;
-  /** What held in a run that passed. */
-  readonly held?: readonly HeldGroup[];
-  /** The results of the run, if the stage was one. */
-  readonly results?: Results;
-  /** Explains a stage that failed or was inconclusive. */
-  readonly screen?: FailureScreen | undefined;
-  /** What the node's code did, if `screen` is about neither a test case nor a run, whose evidence has that. */
+  /** Set if the stage was one run, or has reported one. */
+  readonly run?: CheckedRun | undefined;
+  /** What the node's code did, if the failure is neither a test case's nor a run's, whose evidence has that. */
   readonly recording?: Recording | undefined;
-  /** Worst first. Absent if the failure is not one of Raft, such as a malformed response. */
-  readonly findings?: readonly Finding[] | undefined;
-  /** For a run that passed: the outcomes of its scenarios, as a table in plain text. */
-  readonly scenarioLines?: readonly string[];
   /** What the clusters of a stage that passed went through. `text` is for the reports. */
   readonly survived?: { readonly counts: Survived; readonly text: string } | undefined;
   readonly work?: SearchWork;
@@ -83,8 +87,6 @@ export interface StageResult<Evidence = unknown> {
   readonly unselected?: readonly string[];
   /** Set if the stage allowed stale reads. */
   readonly localReads?: LocalReads | undefined;
-  /** What failed, if that is more specific than the name of the failed check. */
-  readonly failed?: string | undefined;
   /** Set if the user gave a file of expected failures. */
   readonly comparison?: Comparison | undefined;
   /** The seed of the run, if the stage was one. */
@@ -95,11 +97,7 @@ export interface StageResult<Evidence = unknown> {
   readonly evidence: Evidence;
 }
 
-type Checks = Pick<StageResult, 'checks'>;
-
-function newFailures({ checks }: Checks): CheckResult<'failed'>[] {
-  return checks.filter((check) => check.outcome === 'failed').filter(({ isExpected }) => isExpected !== true);
-}
+export type Checks = Pick<StageResult, 'checks'>;
 
 export function countExpected({ checks }: Checks): number {
   return checks.filter((check) => check.outcome === 'failed' && check.isExpected === true).length;
@@ -113,8 +111,9 @@ export function reportedNotes({ survived, notes = [] }: StageResult): readonly s
   return survived === undefined ? notes : [survived.text, ...notes];
 }
 
-export function failedName(result: Checks & Pick<StageResult, 'failed'>): string | undefined {
-  return result.failed ?? newFailures(result)[0]?.name;
+/** Returns the run of a stage that says what its cluster has survived. The reports then show what held in it. */
+export function passedRun({ run, survived }: StageResult): CheckedRun | undefined {
+  return survived && run;
 }
 
 export function exitCodeOf({ checks }: Checks): ExitCode {
@@ -147,11 +146,13 @@ export function inconclusiveStage(
   name: string,
   cause: CheckResult<'inconclusive'>['cause'],
   reason: string,
-): StageResult<undefined> & { readonly screen: FailureScreen } {
+  details: Partial<FailureScreen> = {},
+): StageResult<undefined> {
+  const verdict = cause === 'lab' ? 'error' : 'undecided';
+  const screen: FailureScreen = { verdict, headline: reason, links: [], ...details };
   return {
-    checks: [{ name, outcome: 'inconclusive', cause, reason }],
+    checks: [{ name, outcome: 'inconclusive', cause, reason, screen }],
     summary: reason,
-    screen: { verdict: cause === 'lab' ? 'error' : 'undecided', headline: reason, links: [] },
     evidence: undefined,
   };
 }

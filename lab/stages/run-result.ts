@@ -9,17 +9,16 @@ import { impactOfRun } from '../explain/story/run-impact.ts';
 import { isObserved } from '../explain/story/select-finding.ts';
 import { exitIn } from '../results/report/crash-lines.ts';
 import { failedScenarioFile } from '../results/report/failed-scenario.ts';
-import { heldGroups } from '../results/report/held.ts';
 import { exitLocation } from '../results/report/node-output.ts';
 import { renderResults, type Results } from '../results/report/results.ts';
 import { runFailure } from '../results/report/run-failure.ts';
 import type { RunInfo } from '../results/report/run-info.ts';
-import { scenarioLines } from '../results/report/scenario-table.ts';
 import { buildStory, failureToExplain } from '../explain/story/build-story.ts';
 import type { Language } from '../explain/story/text.ts';
 import { countOf } from '../support/count-of.ts';
-import type { Finding, StageResult } from './result.ts';
+import type { Finding, StageCheck, StageResult } from './result.ts';
 import type { NodeLogs } from '../formats/history/free-form-lines.ts';
+import { withScreen } from './findings.ts';
 
 export interface CheckedRun {
   /** The verdict with all failures, including the expected ones. */
@@ -47,30 +46,28 @@ export function runResult(
     );
     return acceptedCheck(failure, isStall ? 'liveness' : 'safety');
   });
-  const checks = [...properties, ...accepted, ...skipped];
-  const evidence = { whole, judgement, info, results };
-  const report = `${info.directory}/report.html`;
-  const common = { checks, comparison, report, results, evidence };
+  const checks: StageCheck[] = [...properties, ...accepted, ...skipped];
+  const run = { whole, judgement, info, results };
+  const common = { checks, comparison, report: `${info.directory}/report.html`, run, evidence: run };
   if (verdict === 'fail') {
-    const finding = findingOfRun(judgement, info, language);
-    const findings = [finding, ...furtherHarms(judgement, info, language)];
-    return { ...common, seed, summary: `the run with seed ${seed} failed`, screen: finding.screen, findings };
+    const findings = [findingOfRun(judgement, info, language), ...furtherHarms(judgement, info, language)];
+    const failure = failureToExplain(properties);
+    const explained = checks.map((check) => (check === failure ? { ...check, findings } : check));
+    return { ...common, checks: explained, seed, summary: `the run with seed ${seed} failed` };
   }
   if (verdict !== 'pass') {
     const screen = runFailure(judgement, info, language);
-    return { ...common, seed, summary: screen.headline, screen, findings: [] };
+    return { ...common, checks: withScreen(checks, screen), seed, summary: screen.headline };
   }
   const faults = facts.steps.filter(({ last }) => last.value.stage === 'over').length;
   return {
     ...common,
     summary: `${countOf(results.operations.ok, 'operation')} on ${voters.length} nodes under ${countOf(faults, 'fault')}`,
-    scenarioLines: scenarioLines(results.scenarios ?? []),
     survived: {
       counts: results.survived,
       text: `The cluster survived ${describeSurvived(results.survived)}.`,
     },
     notes: info.notes ?? [],
-    held: heldGroups(properties),
     ...(facts.localReads && { localReads: facts.localReads }),
     untested: {
       topics: untestedIn(judgement).map(({ en }) => en),

@@ -5,13 +5,21 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { concludeCheck, failedCheck, skippedCheck, type CheckResult } from '../check/check-result.ts';
+import { concludeCheck, failedCheck, skippedCheck } from '../check/check-result.ts';
 import { outcomeLines, passLines } from '../results/report/outcome-screen.ts';
 import { renderFailure, screenLines } from '../results/report/render-failure.ts';
 import { LabError, usage } from '../support/lab-error.ts';
 import { expectGolden } from '../support/testing/golden.ts';
+import { screenOf } from './findings.ts';
 import { withReruns } from './last-failure.ts';
-import { asRequired, inconclusiveStage, skippedStage, type Finding, type StageResult } from './result.ts';
+import {
+  asRequired,
+  inconclusiveStage,
+  skippedStage,
+  type Finding,
+  type StageCheck,
+  type StageResult,
+} from './result.ts';
 import { runStages, type VerifyOutcome } from './run-stages.ts';
 import { verdictToJson } from './stage-json.ts';
 import { toJunit } from './stage-junit.ts';
@@ -21,14 +29,15 @@ import { interrupted, type Stage } from './stage.ts';
 import { commandNode } from './testdata/nodes.ts';
 import { passScreen } from './verdict-screen.ts';
 
-const having = (summary: string, ...checks: CheckResult[]): StageResult => ({
+const having = (summary: string, ...checks: StageCheck[]): StageResult => ({
   checks,
   summary,
   evidence: undefined,
 });
 const passed = having('3 checks passed', concludeCheck('starts', { runs: 1 }));
 const failure = failedCheck('recovers', 'liveness', 'no leader');
-const stuck = { ...having('stuck', failure), screen: { headline: 'No leader.', links: [] } };
+const noLeader = { headline: 'No leader.', links: [] };
+const stuck = having('stuck', { ...failure, screen: noLeader });
 const unsafe = having('unsafe', { ...failure, concern: 'safety' });
 const skipped = skippedStage('skipped', 'feature', { reason: 'the node has no rpc', remedy: 'Add rpc.' });
 const inconclusive = inconclusiveStage('api', 'overload', 'Too slow.');
@@ -75,7 +84,7 @@ test.each([
 });
 
 test('the screen explains the exit code', async () => {
-  expect((await run([returning(inconclusive)], [returning(broken)])).screen).toBe(broken.screen);
+  expect((await run([returning(inconclusive)], [returning(broken)])).screen).toBe(screenOf(broken));
 });
 
 test('a failure stops the other stages of its group, which then have no result', async () => {
@@ -195,7 +204,7 @@ function finding(
 }
 
 const virtual = (name: string, ...findings: Finding[]): Stage[] => [
-  { ...returning({ ...unsafe, findings, screen: findings[0]?.screen }, name), isVirtual: true },
+  { ...returning(having('unsafe', { ...failure, concern: 'safety', findings }), name), isVirtual: true },
 ];
 const harmless = finding('harmless', 'harmless', 'committed-on-quorum', 1);
 const cut = finding('cut', 'data', 'truncates-conflicts-only', 2);
@@ -246,7 +255,7 @@ test('the worst bug is shown in full, and any number of others fit on its screen
       ),
       virtual('second', cut),
     );
-    return renderFailure(screen ?? stuck.screen);
+    return renderFailure(screen ?? noLeader);
   };
   expectGolden(`${await shown(1)}\n`, new URL('testdata/stages-bugs.golden.txt', import.meta.url));
   for (const others of [7, 20, 60])

@@ -3,7 +3,7 @@ import { worstExitCode, type ExitCode } from '../check/exit-code.ts';
 import { describeOutages, type Outage } from '../check/facts/outage.ts';
 import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
 import { firstCause, LabError } from '../support/lab-error.ts';
-import { distinctFindings, screenOfAll, withFindings } from './findings.ts';
+import { distinctFindings, screenOf, screenOfAll } from './findings.ts';
 import {
   asRequired,
   exitCodeOf,
@@ -90,9 +90,10 @@ function interruptedScreen(
   out: string,
 ): FailureScreen {
   const ended = stages.map((stage): Row => [stage.name, `${outcomeOf(stage)}: ${stage.summary}`]);
-  const reports = stages.flatMap(({ name, screen }): Row[] =>
-    screen?.report === undefined ? [] : [[name, screen.report]],
-  );
+  const reports = stages.flatMap((stage): Row[] => {
+    const { report } = screenOf(stage) ?? {};
+    return report === undefined ? [] : [[stage.name, report]];
+  });
   return {
     verdict: 'undecided',
     headline: `Interrupted before all stages had run. ${describeOutages(outages)}`.trim(),
@@ -109,13 +110,14 @@ function interruptedScreen(
 
 export function verdictOf(stages: readonly EndedStage[]): VerifyOutcome {
   const exitCode = exitCodeOf(asRequired({ checks: stages.flatMap(({ checks }) => checks) }));
-  const worst = stages.find((stage) => exitCodeOf(stage) === exitCode && stage.screen !== undefined);
+  const worst = stages.find((stage) => exitCodeOf(stage) === exitCode && screenOf(stage) !== undefined);
   const findings = distinctFindings(stages);
-  const screen =
-    (worst?.findings?.length ?? 0) > 0
-      ? screenOfAll(findings)
-      : worst?.screen && withFindings(worst.screen, findings);
-  return { exitCode, stages, findings, screen: exitCode === 0 ? undefined : screen };
+  return {
+    exitCode,
+    stages,
+    findings,
+    screen: exitCode === 0 ? undefined : worst && screenOfAll(worst, findings),
+  };
 }
 
 function endsAll(stage: EndedStage): boolean {

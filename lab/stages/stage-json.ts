@@ -2,7 +2,8 @@
 import { verdictOfExitCode } from '../check/exit-code.ts';
 import { screenToJson } from '../results/report/failure-screen.ts';
 import type { VerifyRecord } from '../results/run-store/stored-verify.ts';
-import { countExpected, failedName, outcomeOf, skippedChecks, type Finding } from './result.ts';
+import { failedName } from './findings.ts';
+import { countExpected, outcomeOf, skippedChecks, type Finding } from './result.ts';
 import type { VerifyOutcome } from './run-stages.ts';
 import { verdictHeadline } from './stage-lines.ts';
 import { storedStageName } from './stage-names.ts';

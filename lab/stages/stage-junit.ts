@@ -4,7 +4,9 @@ import { evidenceLines } from '../check/evidence.ts';
 import { comparisonLines } from '../results/report/comparison.ts';
 import { junitXml, type JunitCase, type JunitSuite } from '../results/report/junit-xml.ts';
 import { renderFailure } from '../results/report/render-failure.ts';
-import { reportedNotes } from './result.ts';
+import { scenarioLines } from '../results/report/scenario-table.ts';
+import { findingsIn, screenOf } from './findings.ts';
+import { passedRun, reportedNotes } from './result.ts';
 import { verdictOf, type EndedStage, type VerifyOutcome } from './run-stages.ts';
 import { storedStageName } from './stage-names.ts';
 
@@ -25,7 +27,7 @@ export function toJunit({ stages, exitCode, screen }: VerifyOutcome, format: Jun
   const suites = stages.map((stage) => {
     const cases = stage.checks.map((check) => junitCase(check, stage));
     const output = [
-      ...(stage.scenarioLines ?? []),
+      ...scenarioLines(passedRun(stage)?.results.scenarios ?? []),
       ...reportedNotes(stage),
       ...comparisonLines(stage.comparison),
     ];
@@ -48,8 +50,9 @@ export function toJunit({ stages, exitCode, screen }: VerifyOutcome, format: Jun
 }
 
 /** Gives the check's own evidence, and then the explanation of its finding. */
-function failureText(name: string, details: readonly string[], { findings, screen }: EndedStage): string {
-  const own = findings?.find((finding) => (finding.cases ?? [finding.name]).includes(name))?.screen ?? screen;
+function failureText(name: string, details: readonly string[], stage: EndedStage): string {
+  const finding = findingsIn(stage).find((each) => (each.cases ?? [each.name]).includes(name));
+  const own = finding?.screen ?? screenOf(stage);
   return [...details, '', own === undefined ? '' : renderFailure(own, { lines: failureLines })]
     .join('\n')
     .trim();

@@ -5,6 +5,7 @@ import { commonTopics, withStandingLimits } from '../check/untested.ts';
 import { passCaveats } from '../results/report/pass-caveats.ts';
 import { terminalStyle, type TerminalOptions } from '../results/report/terminal-style.ts';
 import { countOf } from '../support/count-of.ts';
+import { screenOf } from './findings.ts';
 import { countExpected, outcomeOf, skippedChecks, type StageResult } from './result.ts';
 import type { EndedStage, VerifyOutcome } from './run-stages.ts';
 
@@ -27,7 +28,7 @@ const summaryMax = 77;
 type StageLine = Pick<EndedStage, 'name' | 'summary' | 'ms'>;
 
 export function stageWord(stage: EndedStage): Outcome | 'unfinished' {
-  return stage.screen?.verdict === 'unfinished' ? 'unfinished' : outcomeOf(stage);
+  return screenOf(stage)?.verdict === 'unfinished' ? 'unfinished' : outcomeOf(stage);
 }
 
 export function stageLine(stage: EndedStage, options: TerminalOptions = {}): string {

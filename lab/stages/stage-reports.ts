@@ -1,14 +1,15 @@
 /** Writes the reports of stages: `junit.xml` with every check, and `summary.md` for a CI job. */
 import { join } from 'node:path';
 import { comparisonMarkdown } from '../results/report/comparison.ts';
-import { heldMarkdown } from '../results/report/held.ts';
+import { heldGroups, heldMarkdown } from '../results/report/held.ts';
 import { codeBlock, markdownDocument, markdownText } from '../results/report/markdown.ts';
 import { renderFailure } from '../results/report/render-failure.ts';
+import { scenarioLines } from '../results/report/scenario-table.ts';
 import { skipLines } from '../results/report/skips.ts';
 import { removeLabFiles } from '../support/lab-files.ts';
 import { replaceFile } from '../support/replace-file.ts';
-import { screenOf } from './findings.ts';
-import { outcomeOf, reportedNotes, skippedChecks } from './result.ts';
+import { screenOfFinding } from './findings.ts';
+import { outcomeOf, passedRun, reportedNotes, skippedChecks } from './result.ts';
 import type { VerifyOutcome } from './run-stages.ts';
 import { failureLines, toJunit, type JunitFormat } from './stage-junit.ts';
 import { notTestedLines, shownBy, untestedSentence, verdictHeadline, verdictWord } from './stage-lines.ts';
@@ -53,7 +54,7 @@ export function toMarkdown(node: string, verdict: VerifyOutcome): string {
     (stage) =>
       `| ${markdownText(stage.name)} | ${outcomeOf(stage)} | ${markdownText(`${shownBy(stage)} ${stage.summary}`.trim())} |`,
   );
-  const passedRuns = stages.filter(({ held = [] }) => held.length > 0);
+  const passedRuns = stages.filter((stage) => passedRun(stage) !== undefined);
   const skips = skipLines(passedRuns.flatMap(skippedChecks)).map((line) => `- ${markdownText(line)}`);
   const notTested = notTestedLines(stages.filter((stage) => !passedRuns.includes(stage)))
     .slice(2)
@@ -68,14 +69,17 @@ export function toMarkdown(node: string, verdict: VerifyOutcome): string {
       .slice(1)
       .flatMap((finding, at) => [
         `### Finding ${at + 2}`,
-        codeBlock(renderFailure(screenOf(finding), { lines: failureLines })),
+        codeBlock(renderFailure(screenOfFinding(finding), { lines: failureLines })),
       ]),
     ...stages.flatMap(({ comparison }) => comparisonMarkdown(comparison)),
-    ...stages.flatMap(({ held = [] }) => heldMarkdown(held)),
-    ...stages.flatMap(({ scenarioLines = [], ...stage }) => [
-      scenarioLines.length === 0 ? '' : codeBlock(scenarioLines.join('\n')),
-      ...reportedNotes(stage).map(markdownText),
-    ]),
+    ...stages.flatMap((stage) => heldMarkdown(heldGroups(passedRun(stage)?.judgement.properties ?? []))),
+    ...stages.flatMap((stage) => {
+      const table = scenarioLines(passedRun(stage)?.results.scenarios ?? []);
+      return [
+        table.length === 0 ? '' : codeBlock(table.join('\n')),
+        ...reportedNotes(stage).map(markdownText),
+      ];
+    }),
     skips.length === 0 && notTested === '' ? '' : '### Not tested',
     notTested === '' ? '' : codeBlock(notTested),
     skips.join('\n'),

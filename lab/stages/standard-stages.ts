@@ -103,7 +103,7 @@ export async function standardStages<Simulator>(
     async run(context, seed) {
       const timed = { ...context, endMs: context.isThorough === true ? undefined : endMs };
       const result = await run(name, timed, request.seed ?? seed);
-      const shows = name === 'cluster' ? result.results?.headline : passShows[name];
+      const shows = name === 'cluster' ? result.run?.results.headline : passShows[name];
       return {
         ...(named ? asRequired(result) : result),
         shows,

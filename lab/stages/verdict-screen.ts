@@ -60,7 +60,7 @@ function countSkips(stages: readonly EndedStage[]): string {
 
 /** The remedies for the properties of a run ask for another plan, which only `test` takes. */
 function withAvoidableSkips(stage: EndedStage): EndedStage {
-  const properties = stage.results?.notJudged.map(({ name }) => name);
+  const properties = stage.run?.results.notJudged.map(({ name }) => name);
   const isProperty = (skip: SkippedCheck): boolean =>
     properties === undefined
       ? skip.name.startsWith(propertyPrefix)

@@ -4,6 +4,7 @@ import { describeNode } from '../cluster/node-spec.ts';
 import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import { screenViewerPage } from '../results/report/screen-viewer.ts';
+import { withScreen } from './findings.ts';
 import { withPythonNote } from './python-note.ts';
 import { EvidenceCopies } from './report/evidence-copies.ts';
 import { writeVerifyReport } from './report/write-verify-report.ts';
@@ -57,7 +58,7 @@ export async function verifyStages(
   const last = ended.stages.at(-1);
   if (screen?.isSimulationError === true && last?.recording !== undefined) {
     screen = { ...screen, report: await writeFailurePage(out, screenViewerPage(screen, last)) };
-    copies.add({ ...last, screen });
+    copies.add({ ...last, checks: withScreen(last.checks, screen) });
   }
   // A step that was found to be unfinished before an interrupt keeps its screen.
   const stopped = shown?.headline === ended.screen?.headline ? ended.stopped : undefined;

@@ -4,6 +4,7 @@ import { renderReplay, renderSteps } from '../conformance/report/render-reproduc
 import { readReproducer } from '../conformance/reproducer/reproducer.ts';
 import { compareSuite } from '../conformance/fixture/expected-results.ts';
 import { replayStage } from '../conformance/stages/replay-stage.ts';
+import { screenOf } from '../stages/findings.ts';
 import { countExpected } from '../stages/result.ts';
 import { printComparison } from './print-comparison.ts';
 import { requireTestable, withNode, type ConformanceSettings } from './run-conformance-tests.ts';
@@ -28,6 +29,7 @@ export async function replayReproducer(
     const plain = [renderSteps(reproducer), outcome, `      tested ${describeNode(testbed.node.spec)}`].join(
       '\n',
     );
-    return new ReproducerResult(stage, stage.screen === undefined ? plain : renderScreen(stage.screen));
+    const screen = screenOf(stage);
+    return new ReproducerResult(stage, screen === undefined ? plain : renderScreen(screen));
   });
 }

@@ -20,6 +20,7 @@ import { renderScreen } from './run-history.ts';
 import { contextFrom, specFrom, type NodeSettings } from './settings.ts';
 import { outOfTime } from './test-time.ts';
 import type { Simulator } from '../sim/index.ts';
+import { screenOf } from '../stages/findings.ts';
 import { ConformanceResults } from './case-results.ts';
 
 export interface ConformanceSettings extends Omit<NodeSettings, 'seed' | 'keepGoing'> {
@@ -60,13 +61,15 @@ export async function runConformanceTests({
       `Tested: ${describeNode(node.spec)}`,
       `Report: ${stage.report}`,
     ];
-    return new ConformanceResults({ checks }, stage.screen ? renderScreen(stage.screen) : summary.join('\n'));
+    const screen = screenOf(stage);
+    return new ConformanceResults({ checks }, screen ? renderScreen(screen) : summary.join('\n'));
   });
 }
 
 /** Like `startCluster`, the functions that run test cases reject with the verdict if the node does not start. */
-export function requireTestable({ screen }: StageResult, run: Pick<CaseRun, 'obstacle'>): void {
+export function requireTestable(stage: StageResult, run: Pick<CaseRun, 'obstacle'>): void {
   requireFakePeers(run);
+  const screen = screenOf(stage);
   if (run.obstacle instanceof NodeNotTestable)
     throw usage(screen ? renderScreen(screen) : run.obstacle.message);
 }

@@ -13,6 +13,7 @@ import { plantedFaults, problem, refusing } from './testdata/faults.ts';
 import { FaultyCluster } from './testdata/faulty-cluster.ts';
 import { allowedVariants } from './testdata/allowed-variants.ts';
 import { raftGuarantees } from '../../formats/history/guarantees.ts';
+import { screenOf } from '../../stages/findings.ts';
 import { concludedApi, exitCodeOfApi } from '../testdata/concluded.ts';
 
 async function resultsOf(...args: Parameters<typeof runOnCluster>): Promise<readonly ApiResult[]> {
@@ -45,7 +46,7 @@ describe('the API checks pass a node that', () => {
 test('a lost write is shown with the kill and the restart between its requests', async () => {
   await using cluster = new FaultyCluster({ mutant: 'forgets-log' });
   const checks = catalogue.filter(({ name }) => name === 'kill-keeps-data');
-  const events = concludedApi(await resultsOf(cluster, { checks })).screen?.steps?.map(({ text }) => text);
+  const events = screenOf(concludedApi(await resultsOf(cluster, { checks })))?.steps?.map(({ text }) => text);
   expect(events?.join('\n')).toMatch(/PUT[^]*kills n1, n2, n3[^]*restarts n1, n2, n3[^]*GET \/registers/);
 });
 

@@ -5,6 +5,7 @@ import { expect, test } from '@jest/globals';
 import { NodeStartError } from '../../cluster/cluster.ts';
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
 import { renderFailure, screenLines } from '../../results/report/render-failure.ts';
+import { screenOf } from '../../stages/findings.ts';
 import { caseNamed } from '../reproducer/replay-case.ts';
 import { NodeNotTestable } from '../fixture/node-not-testable.ts';
 import { preconditionNotMet, type CaseFailure, type CaseResult } from '../fixture/case-result.ts';
@@ -42,9 +43,9 @@ const testbed: Testbed = { node: commandNode('node'), real: noHost, virtual: noH
 async function suiteScreen(folder: string, results: CaseResult[]): Promise<FailureScreen | undefined> {
   const context = { out: folder, signal: new AbortController().signal };
   const options = { folder, cases: results.map((result) => result.testCase) };
-  const { screen } = await concludeCases(testbed, context, options, { results, simulated: new Set(), ms: 1 });
+  const stage = await concludeCases(testbed, context, options, { results, simulated: new Set(), ms: 1 });
   expect(await readFile(join(folder, 'rules.json'), 'utf8')).not.toContain('a debug print');
-  return screen;
+  return screenOf(stage);
 }
 
 const screens: Record<string, (folder: string) => Promise<FailureScreen | undefined>> = {

@@ -71,7 +71,7 @@ export async function concludeCases(
     if (notTestable !== undefined) {
       const { outputPath, replay = `${command} --stage conformance` } = saved?.get(startOutput) ?? {};
       const screen = { ...explainNotTestable(node, notTestable, outputPath), replay };
-      return { screen, ...(isDown && { failed: 'starts', summary: 'the node does not start' }) };
+      return { screen, ...(isDown && { failedTest: 'starts', summary: 'the node does not start' }) };
     }
     const unmet = isCheckpoint ? results.find(isUnmetCase) : undefined;
     return unmet && { screen: unfinishedScreen(unmet, saved?.get(unmet.name) ?? {}) };

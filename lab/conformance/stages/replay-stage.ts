@@ -35,6 +35,7 @@ import { toleratingCleanup, withNode, type StageContext } from '../../stages/sta
 import { requireHost, type LocalTestbed } from '../../stages/testbed/testbed.ts';
 import type { CaseSimulator } from './case-simulator.ts';
 import { isTrusted, signedRecord } from '../../results/run-store/signed-record.ts';
+import { withScreen } from '../../stages/findings.ts';
 
 interface ReplayOptions {
   readonly file: string;
@@ -64,6 +65,7 @@ export async function replayStage(
   const checks = concludeChecks(node, isDown ? {} : context, ran).checks.map((check) => ({
     ...check,
     name: file,
+    screen: undefined,
   }));
   const stage = { checks, summary: checks.map((check) => check.outcome).join(), evidence };
   const outcome = outcomeOf(stage);
@@ -94,11 +96,12 @@ export async function replayStage(
   await writeCiReports(
     folder,
     describeNode(node.spec),
-    verdictOf([{ ...stage, screen, name: 'replay', ms: result.ms }]),
+    verdictOf([{ ...stage, checks: withScreen(checks, screen), name: 'replay', ms: result.ms }]),
   );
   const report = await writeFailurePage(folder, caseViewerPage(result));
   const linked: FailureScreen = { ...screen, report };
-  return { ...stage, screen: linked, findings: found && [{ ...found, screen: linked }] };
+  const explanation = found === undefined ? { screen: linked } : { findings: [{ ...found, screen: linked }] };
+  return { ...stage, checks: checks.map((check) => ({ ...check, ...explanation })) };
 }
 
 async function replay(

@@ -10,6 +10,7 @@ import { NodeNotTestable } from '../fixture/node-not-testable.ts';
 import type { CaseSimulator } from './case-simulator.ts';
 import { replayStage } from './replay-stage.ts';
 import { concludeCheck } from '../../check/check-result.ts';
+import { screenOf } from '../../stages/findings.ts';
 
 /** @throws LabError `usage` if a file is damaged */
 export function savedReplays(
@@ -43,8 +44,11 @@ async function replaySaved(
   if (obstacle !== undefined)
     return notReplayed(file, obstacle instanceof NodeNotTestable ? obstacle.why : obstacle.reason);
   if (result.outcome === 'skipped') return { ...stage, summary: result.reason };
-  if (result.outcome === 'inconclusive') return { ...stage, summary: stage.screen?.headline ?? '' };
-  if (outcomeOf(stage) === 'failed') return { ...stage, summary: `not fixed: ${failed}`, failed };
+  if (result.outcome === 'inconclusive') return { ...stage, summary: screenOf(stage)?.headline ?? '' };
+  if (outcomeOf(stage) === 'failed') {
+    const checks = stage.checks.map((check) => ({ ...check, failedTest: failed }));
+    return { ...stage, checks, summary: `not fixed: ${failed}` };
+  }
   await deleteSavedFailure({ file });
   const summary = `${countExpected(stage) > 0 ? 'fails as expected' : 'fixed'}: ${failed}`;
   return { checks: [concludeCheck(file, { replays: 1 })], summary, evidence: stage.evidence };

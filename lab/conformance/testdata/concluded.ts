@@ -5,6 +5,7 @@ import { renderFailure } from '../../results/report/render-failure.ts';
 import { checksToJson } from '../../stages/checks/checks-json.ts';
 import { checksPage } from '../../stages/checks/checks-page.ts';
 import { concludeChecks, type ConcludedChecks } from '../../stages/checks/conclude-checks.ts';
+import { screenOf } from '../../stages/findings.ts';
 import { asRequired, exitCodeOf } from '../../stages/result.ts';
 import { verdictOf } from '../../stages/run-stages.ts';
 import { toJunit } from '../../stages/stage-junit.ts';
@@ -33,7 +34,8 @@ export function exitCodeOfApi(results: readonly ApiResult[]): number {
 }
 
 /** Returns the screen, or the stage's line if there is none. */
-export function terminalOf({ screen, summary }: ConcludedChecks): string {
+export function terminalOf({ checks, summary }: ConcludedChecks): string {
+  const screen = screenOf({ checks });
   return screen === undefined ? summary : renderFailure(screen);
 }
 

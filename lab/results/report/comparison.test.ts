@@ -6,6 +6,7 @@ import { describe, expect, test } from '@jest/globals';
 import { withExpectedFailures } from '../../check/expected/compare-run.ts';
 import { judge } from '../../check/verdict.ts';
 import { runReport } from '../../stages/check-run.ts';
+import { findingsIn } from '../../stages/findings.ts';
 import { runResult } from '../../stages/run-result.ts';
 import { toMarkdown } from '../../stages/stage-reports.ts';
 import { runJunit } from '../../stages/testdata/ci-reports.ts';
@@ -48,12 +49,12 @@ describe('a run with a stale read and a lost write', () => {
   const whole = judge(run.build());
 
   test('has a finding for each, and that of the stale read names the declaration', () => {
-    const screens = runResult(whole, info).findings?.map(({ screen }) => screen);
-    expect(screens?.map((screen) => screen.headline)).toEqual([
+    const screens = findingsIn(runResult(whole, info)).map(({ screen }) => screen);
+    expect(screens.map((screen) => screen.headline)).toEqual([
       expect.stringMatching(/lost/),
       expect.stringMatching(/no value/),
     ]);
-    expect(screens?.map(({ facts }) => String(facts).includes('localReads'))).toEqual([false, true]);
+    expect(screens.map(({ facts }) => String(facts).includes('localReads'))).toEqual([false, true]);
   });
 
   test('says in the headline of a pass that an entry without a harm has hidden the loss', () => {

@@ -31,7 +31,7 @@ export interface ScreenStep {
 }
 
 /** A finding that is listed below the one that the screen explains. */
-export interface ListedFinding {
+interface ListedFinding {
   /** The test case or the seed that shows it. */
   readonly name: string;
   readonly headline: string;
@@ -104,14 +104,6 @@ export function screenToJson(screen: FailureScreen | undefined): object | undefi
     rows?.map(([label, text]) => [label, text]),
   );
   return { ...screen, outputPath: undefined, isSimulationError: undefined, facts, counts, notes, links };
-}
-
-export function listedFinding(
-  name: string,
-  { severity, consequence, location }: Impact & Pick<ListedFinding, 'location'>,
-  { headline, replay }: FailureScreen,
-): ListedFinding {
-  return { name, headline, severity: severityLabels[severity], consequence, location, replay };
 }
 
 /** A numbered list, like the requests of an API check or the actions of a reproducer, proves a failure only as a whole. */

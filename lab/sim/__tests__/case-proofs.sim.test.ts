@@ -7,30 +7,31 @@ import { mutantNamed } from '../../support/mutants.ts';
 import { runCasesInVirtualTime } from '../conformance.ts';
 import { flawsOfProof } from '../testdata/proof-flaws.ts';
 import { concludedCases } from '../../conformance/testdata/concluded.ts';
+import { screenOf } from '../../stages/findings.ts';
 
-async function screenOf(mutant: string, name: string) {
+async function caseScreenOf(mutant: string, name: string) {
   const results = await runCasesInVirtualTime({
     seed: 1,
     mutant: mutantNamed(mutant),
     cases: selectCases(name),
   });
-  return concludedCases(results).screen;
+  return screenOf(concludedCases(results));
 }
 
 test('a node without a lease is told the rule that it violated, and nothing about a lease', async () => {
-  const screen = await screenOf('stale-reads', 'sleeper-reads-nothing-old');
+  const screen = await caseScreenOf('stale-reads', 'sleeper-reads-nothing-old');
   expect(screen?.facts).toContainEqual(['rule', describeRule('reads-need-round')]);
   expect(JSON.stringify(screen)).not.toContain('lease');
 });
 
 test('the proof of a retry that took effect twice has the id of its first attempt', async () => {
-  const screen = await screenOf('applies-twice', 'sessions-are-replicated');
+  const screen = await caseScreenOf('applies-twice', 'sessions-are-replicated');
   const keys = screen?.steps?.filter(({ isKey }) => isKey === true).map(({ text }) => text);
   expect(keys).toContainEqual(expect.stringContaining('[x = once (request c1/1), x = two]'));
 });
 
 test('no earlier request is shown beside the response to a later one', async () => {
-  const screen = await screenOf('early-ack', 'write-waits-for-majority');
+  const screen = await caseScreenOf('early-ack', 'write-waits-for-majority');
   expect(screen?.steps?.filter(({ isInput }) => isInput === true).map(({ text }) => text)).toEqual([
     'client → n1  PUT x = one',
   ]);

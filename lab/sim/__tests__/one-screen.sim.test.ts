@@ -12,6 +12,7 @@ import { simDefaults } from '../sim-plan.ts';
 import { simulate } from '../sim-run.ts';
 import { briefScreen, failureLinesMax } from '../../results/report/brief-screen.ts';
 import { concludedCases } from '../../conformance/testdata/concluded.ts';
+import { screenOf } from '../../stages/findings.ts';
 
 function expectOneScreen(failure: FailureScreen | undefined): void {
   if (failure === undefined) throw new Error('the mutant did not fail');
@@ -42,7 +43,7 @@ test.each([
     mutant: mutantNamed(name),
     cases: selectCases(only),
   });
-  expectOneScreen(concludedCases(results, { report: 'store/rules/rules.html' }).screen);
+  expectOneScreen(screenOf(concludedCases(results, { report: 'store/rules/rules.html' })));
 });
 
 test.each([
@@ -59,7 +60,7 @@ test.each([
     mutant: mutantNamed(name),
     cases: selectCases(only),
   });
-  const screen = concludedCases(results).screen;
+  const screen = screenOf(concludedCases(results));
   const text = screen === undefined ? '' : renderFailure(screen, { lines: failureLinesMax, columns: 100 });
   for (const cause of causes) expect(text).toMatch(cause);
   expect(text.match(/^ {2}(?:expected|rule|test) /gm)).toHaveLength(1);

@@ -42,17 +42,15 @@ export class SimulationError extends StageError {
     const facts: Row[] =
       test === undefined ? [] : [['stopped in', [test.name, test.progress ?? []].flat().join(', ')]];
     return {
-      ...inconclusiveStage(stageName, 'node', message),
-      summary: 'the node cannot run in virtual time',
-      screen: {
+      ...inconclusiveStage(stageName, 'node', message, {
         verdict: 'unfinished',
         headline: problem,
         location,
         ...(test?.steps && { steps: test.steps }),
         facts,
         isSimulationError: true,
-        links: [],
-      },
+      }),
+      summary: 'the node cannot run in virtual time',
       recording,
       blocks: true,
     };

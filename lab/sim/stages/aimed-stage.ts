@@ -8,7 +8,7 @@ import { explained, type Explained } from './report-counterexample.ts';
 import { type SimTestbed, clockedSimulator } from './sim-testbed.ts';
 import { aimedStageName } from './select-tests.ts';
 import { hasSnapshots } from '../../scenario/topics.ts';
-import { screenOfAll } from '../../stages/findings.ts';
+import { withFindings } from '../../stages/findings.ts';
 import { worstFirst } from '../../check/rules/impacts.ts';
 import { featuresOf } from '../counterexamples/features.ts';
 
@@ -30,10 +30,8 @@ export async function aimedStage(
   }
   const findings = results.flatMap(({ finding }) => finding ?? []).toSorted(worstFirst);
   return {
-    checks: results,
+    checks: withFindings(results, findings),
     summary: `harm in the scenarios of ${results.filter(({ isHarmShown }) => isHarmShown).length} of ${countOf(aim.rules.length, 'violated rule')}`,
-    findings,
-    screen: screenOfAll(findings),
     evidence: results,
   };
 }

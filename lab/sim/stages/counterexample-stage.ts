@@ -13,7 +13,7 @@ import {
 import { counterexampleOf } from '../counterexamples/scenario-trial.ts';
 import type { NamedTest } from '../counterexamples/tests.ts';
 import { countOf } from '../../support/count-of.ts';
-import { screenOfAll } from '../../stages/findings.ts';
+import { findingsIn, withFindings } from '../../stages/findings.ts';
 import { inconclusiveStage, skippedStage, type StageResult } from '../../stages/result.ts';
 import { featureSkip, interrupted, type StageContext } from '../../stages/stage.ts';
 import { type SimTestbed, clockedSimulator } from './sim-testbed.ts';
@@ -51,7 +51,7 @@ export async function counterexampleStage(
     if (result !== undefined) results.push(await explained(testbed, context, result));
   }
   const stage = conclude(results);
-  if (context.signal.aborted && stage.findings === undefined)
+  if (context.signal.aborted && findingsIn(stage).length === 0)
     throw interrupted('while looking for counterexamples');
   const skipped = selected.some(lacksFeature)
     ? skippedStage(
@@ -94,7 +94,7 @@ function conclude(checks: readonly Explained<CounterexampleResult>[]): StageResu
   const count = (outcome: Outcome): number => checks.filter((check) => check.outcome === outcome).length;
   if (findings.length > 0) {
     const summary = `${count('failed')} of ${countOf(checks.length, 'run')} showed harm`;
-    return { checks, summary, findings, screen: screenOfAll(findings), evidence: undefined };
+    return { checks: withFindings(checks, findings), summary, evidence: undefined };
   }
   const open = checks
     .filter((check) => check.outcome === 'skipped')

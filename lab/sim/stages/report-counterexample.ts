@@ -27,6 +27,7 @@ import type { SimTestbed } from './sim-testbed.ts';
 import { describeLayer } from '../counterexamples/layer.ts';
 import { fileStore } from './file-store.ts';
 import { signedRecord } from '../../results/run-store/signed-record.ts';
+import { findingsIn, screenOf } from '../../stages/findings.ts';
 
 export interface CounterexampleFinding
   extends Finding, Pick<Counterexample, 'needs' | 'isRepeat' | 'layer' | 'whyUnknown' | 'isOfEarlierPart'> {
@@ -144,15 +145,17 @@ async function store(
   if ('run' in counterexample) {
     const { run } = counterexample;
     const details = await run.explain({ shrink: false, signal: context.signal });
-    const { screen, findings } = await fileStore(node).saveRun(context, run, {
+    const saved = await fileStore(node).saveRun(context, run, {
       mode: searchMode,
       fixed: { runId },
       details,
     });
+    const [finding] = findingsIn(saved);
+    const screen = finding?.screen ?? screenOf(saved);
     return {
       ...screen,
       recording: details.source?.recording,
-      location: findings?.[0]?.location,
+      location: finding?.location,
       steps: [stallsStep, ...(screen?.steps ?? [])],
     };
   }

@@ -47,7 +47,7 @@ export function virtualSearcher(
     firstSeed = 1,
     stalls = true,
     shrink = !hasFailure && context.shrinks !== false,
-    ignoredRules = harmlessRules(context),
+    ignoredRules = harmlessRules(findings),
     replay,
   } = search;
   const mode = { stalls, shufflesInputs: true, ...(ignoredRules.length > 0 && { ignoredRules }) };

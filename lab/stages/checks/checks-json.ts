@@ -1,18 +1,16 @@
 /** Formats the results of API checks or test cases as JSON (docs/reference/conformance.md). */
 import { exitCodeOfVerdict } from '../../check/exit-code.ts';
 import type { NodeRecord } from '../../results/run-store/node-record.ts';
+import { findingsIn } from '../findings.ts';
 import type { Finding } from '../result.ts';
 import type { ConcludedChecks } from './conclude-checks.ts';
 import type { ReportedCheck } from './reported-check.ts';
 
 /** @param node how the node was started, so that `replay --shrink` can start it again */
-export function checksToJson(
-  { reported, findings = [], comparison }: ConcludedChecks,
-  node?: NodeRecord,
-): string {
+export function checksToJson({ checks, reported, comparison }: ConcludedChecks, node?: NodeRecord): string {
   const stored = {
     exitCode: exitCodeOfVerdict(reported.map((check) => ({ ...check, isExpected: false }))),
-    findings: findings.map((finding) => findingToJson(finding, reported)),
+    findings: findingsIn({ checks }).map((finding) => findingToJson(finding, reported)),
     expectedFailures: comparison,
     answers: reported.map((check) => {
       const { name, source, says, advice, fields } = check;

@@ -9,6 +9,7 @@ import { viewerPage } from '../../results/report/viewer-page.ts';
 import { describeExamined, describeSkip } from '../../support/check-outcome.ts';
 import { countOf } from '../../support/count-of.ts';
 import { joined, markup, nothing, stacked, type Markup } from '../../support/escape.ts';
+import { findingsIn, screenOf } from '../findings.ts';
 import { skippedChecks } from '../result.ts';
 import type { ConcludedChecks } from './conclude-checks.ts';
 import {
@@ -39,10 +40,11 @@ export function checksPage(
   node: string,
   { format, remarks = [] }: Pick<ReportPlace, 'format' | 'remarks'>,
 ): string {
-  const { reported, screen, comparison } = stage;
+  const { reported, comparison } = stage;
+  const [findings, screen] = [findingsIn(stage), screenOf(stage)];
   const headline = checksHeadline(stage);
   const plural = `${stage.noun.replace(/^./, (first) => first.toUpperCase())}s`;
-  const failures: readonly Shown[] = stage.findings ?? labelled(reported, 'failed');
+  const failures: readonly Shown[] = findings.length > 0 ? findings : labelled(reported, 'failed');
   const unmet = [...labelled(reported, 'inconclusive'), ...labelled(reported, 'advice')]
     .filter(({ view }) => view !== undefined)
     .slice(0, unmetShownMax);
@@ -66,7 +68,8 @@ export function checksPage(
   });
 }
 
-export function checksHeadline({ screen, reported, noun }: ConcludedChecks): string {
+export function checksHeadline({ checks, reported, noun }: ConcludedChecks): string {
+  const screen = screenOf({ checks });
   if (screen !== undefined) return screen.headline;
   const hasExpected = labelled(reported, 'expected').length > 0;
   if (exitCodeOfVerdict(reported) !== 0)

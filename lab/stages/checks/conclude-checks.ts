@@ -4,13 +4,13 @@ import { exitCodeOfVerdict } from '../../check/exit-code.ts';
 import { comparisonRows } from '../../results/report/comparison.ts';
 import {
   countBySection,
-  listedFinding,
   untestedRow,
   type FailureScreen,
   type Row,
 } from '../../results/report/failure-screen.ts';
 import { countOf } from '../../support/count-of.ts';
-import { outcomeOf, skippedChecks, type Finding, type StageResult } from '../result.ts';
+import { withFindings, withScreen } from '../findings.ts';
+import { outcomeOf, skippedChecks, type Finding, type StageCheck, type StageResult } from '../result.ts';
 import { featureSkip, withNode, type StageContext } from '../stage.ts';
 import type { Testbed } from '../testbed/testbed.ts';
 import { compareResults, isAccepted, type CheckKind, type NamedResult } from './check-kind.ts';
@@ -28,7 +28,7 @@ export interface RanChecks<Result> {
   readonly gaps?: readonly CheckResult<'skipped'>[];
   readonly isVirtual?: boolean;
   /** Replaces what the checks give, for example if the node could not be tested at all. */
-  readonly verdict?: Partial<Pick<StageResult, 'summary' | 'failed' | 'screen'>> | undefined;
+  readonly verdict?: (Pick<StageCheck, 'screen' | 'failedTest'> & { readonly summary?: string }) | undefined;
 }
 
 /** Everything from which the reports are written. */
@@ -75,26 +75,27 @@ export function concludeChecks<Result extends NamedResult>(
   const findings = ran.findings?.map((finding) => ({ ...finding, screen: amongOthers(finding.screen) }));
   const failures = labelled(reported, 'failed');
   const [worst, ...rest] = findings ?? failures;
-  const further =
-    findings === undefined
-      ? { others: rest.map(({ name, screen }) => screen?.headline ?? name) }
-      : { bugs: findings.slice(1).map((finding) => listedFinding(finding.name, finding, finding.screen)) };
-  const failure = worst?.screen && { ...(findings ? worst.screen : amongOthers(worst.screen)), ...further };
-  const screen = failure ?? ran.verdict?.screen ?? undecidedScreen(reported, noun);
-  const checks = [...reported, ...gaps];
+  const others = rest.map(({ name, screen }) => screen?.headline ?? name);
+  const screen =
+    worst === undefined
+      ? (ran.verdict?.screen ?? undecidedScreen(reported, noun))
+      : findings === undefined && worst.screen !== undefined
+        ? { ...amongOthers(worst.screen), others }
+        : undefined;
+  const { failedTest, summary } = ran.verdict ?? {};
+  const checks = withScreen([...reported, ...gaps], screen && placed(screen), worst?.name).map((check) =>
+    check.screen === undefined ? check : { ...check, failedTest },
+  );
   return {
-    checks,
+    checks: withFindings(checks, findings ?? []),
     reported,
     noun,
     notRun: selected - results.length,
-    failed: worst?.name,
     summary:
-      worst === undefined
+      summary ??
+      (worst === undefined
         ? summarize(checks, reported, noun, isVirtual)
-        : `the ${noun} ${worst.name}${failures.length > 1 ? ` and ${failures.length - 1} more` : ''} failed`,
-    ...ran.verdict,
-    screen: screen && placed(screen),
-    findings,
+        : `the ${noun} ${worst.name}${failures.length > 1 ? ` and ${failures.length - 1} more` : ''} failed`),
     comparison,
     report,
   };

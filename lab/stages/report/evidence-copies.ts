@@ -6,6 +6,7 @@ import { replayCommand } from '../../support/lab-command.ts';
 import { replaceFile } from '../../support/replace-file.ts';
 import type { EndedStage } from '../run-stages.ts';
 import { signedCopy } from '../../results/run-store/signed-record.ts';
+import { findingsIn, screenOf } from '../findings.ts';
 
 interface Copy {
   readonly stage: EndedStage;
@@ -21,8 +22,8 @@ export class EvidenceCopies {
 
   /** Reads a stage's pages, the files that they link to, and its reproducers. Call it before the next stage starts. */
   add(stage: EndedStage): void {
-    const { name, report, screen, findings = [] } = stage;
-    const screens = [screen, ...findings.map((finding) => finding.screen)];
+    const { name, report } = stage;
+    const screens = [screenOf(stage), ...findingsIn(stage).map((finding) => finding.screen)];
     const files = [report, ...screens.flatMap((each) => [each?.report, replayedFile(each?.replay)])];
     for (const file of new Set(files.filter((each) => each !== undefined))) {
       this.#folders += 1;

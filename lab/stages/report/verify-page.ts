@@ -5,6 +5,7 @@ import { additionsHtml } from '../../results/report/additions.ts';
 import { comparisonCss, comparisonHtml } from '../../results/report/comparison.ts';
 import { eventsOn, replayRow, type FailureScreen, type Row } from '../../results/report/failure-screen.ts';
 import { definitions, locationHtml } from '../../results/report/finding-html.ts';
+import { heldGroups } from '../../results/report/held.ts';
 import { badge, htmlPage } from '../../results/report/html-page.ts';
 import { styleSheets } from '../../results/report/page-script.ts';
 import { scenarioTable } from '../../results/report/tables.ts';
@@ -12,8 +13,8 @@ import { folded } from '../../results/report/viewer.ts';
 import type { VerifyRecord } from '../../results/run-store/stored-verify.ts';
 import { countOf } from '../../support/count-of.ts';
 import { markup, nothing, stacked, type Markup } from '../../support/escape.ts';
-import { describeRelated } from '../findings.ts';
-import { outcomeOf, reportedNotes, type Finding } from '../result.ts';
+import { describeRelated, findingsIn, screenOf } from '../findings.ts';
+import { outcomeOf, passedRun, reportedNotes, type Finding } from '../result.ts';
 import type { EndedStage, VerifyOutcome } from '../run-stages.ts';
 import { notTestedIn, shownBy, stageWord, untestedOf, untestedSentence } from '../stage-lines.ts';
 
@@ -42,7 +43,7 @@ export function verifyPage(
     ...(screen?.links ?? []).map(([label, text]) => (label === 'next step' ? `Next: step ${text}` : '')),
   ];
   const stageOf = (finding: Finding): EndedStage | undefined =>
-    stages.find((stage) => stage.findings?.some((each) => each.screen === finding.screen));
+    stages.find((stage) => findingsIn(stage).some((each) => each.screen === finding.screen));
   const sheets = ['page', 'story', 'verify'].map((name) => `results/report/page/${name}.css`);
   return htmlPage({
     title: `${verdict}: ${id}`,
@@ -90,12 +91,13 @@ function paragraphs(texts: readonly string[]): Markup[] {
 }
 
 /** Renders what held in a stage's run, and the table of its scenarios. */
-function runSection({ name, held = [], results }: EndedStage): Markup {
-  const groups = held.map(
+function runSection(stage: EndedStage): Markup {
+  const { results } = stage.run ?? {};
+  const groups = heldGroups(passedRun(stage)?.judgement.properties ?? []).map(
     ({ title, checks }) =>
       markup`<div><h3>${title}</h3><ul class="checks">${checks.map(({ sentence }) => markup`<li><b class="pass">✓</b> ${sentence}</li>`)}</ul></div>`,
   );
-  return section(`The run of the stage ${name}`, [
+  return section(`The run of the stage ${stage.name}`, [
     ...(groups.length === 0 ? [] : [markup`<div class="tiles">${groups}</div>`]),
     ...(results?.scenarios === undefined ? [] : [scenarioTable(results)]),
   ]);
@@ -108,7 +110,7 @@ function notTested(stages: readonly EndedStage[]): Markup[] {
 
 function stageRow(stage: EndedStage, urlOf: UrlOf): Markup {
   const { name, summary, checks, ms } = stage;
-  const url = urlOf(stage.screen?.report ?? stage.report, stage);
+  const url = urlOf(screenOf(stage)?.report ?? stage.report, stage);
   const rank = ({ outcome }: CheckResult): number => Object.keys(styles).indexOf(outcome);
   const rows = checks.toSorted((a, b) => rank(a) - rank(b)).map(checkRow);
   return stacked([

@@ -20,6 +20,7 @@ import { markup } from '../../support/escape.ts';
 import { replayCommand } from '../../support/lab-command.ts';
 import { replaceFile } from '../../support/replace-file.ts';
 import { reportRun } from '../check-run.ts';
+import { screenOf } from '../findings.ts';
 import { inconclusiveStage, type StageResult } from '../result.ts';
 import type { VerifyOutcome } from '../run-stages.ts';
 import { interrupted, type Stage } from '../stage.ts';
@@ -71,9 +72,7 @@ const failing = (evidence: string) => async (): Promise<StageResult> => {
   const findings = [{ name: 'a', severity: 'data', consequence: '', screen } as const];
   return {
     ...passed,
-    checks: [failedCheck('a', 'safety', '')],
-    screen,
-    findings,
+    checks: [{ ...failedCheck('a', 'safety', ''), findings }],
   };
 };
 
@@ -117,8 +116,9 @@ test.each(['pass', 'fail', 'undecided'])('a run with the verdict %s has one head
   const properties = whole.properties.filter((each) => each.outcome === 'passed');
   const judgement = verdict === 'pass' ? ({ ...whole, properties, verdict, exitCode: 0 } as const) : whole;
   const info = { ...smallRunInfo, directory: await storeRun(out, 'run', run) };
-  const { screen, evidence } = await reportRun(judgement, info, {});
-  expect(evidence.results.verdict).toBe(verdict);
+  const stage = await reportRun(judgement, info, {});
+  const screen = screenOf(stage);
+  expect(stage.evidence.results.verdict).toBe(verdict);
   const terminal = screen === undefined ? terminalText(judgement, info) : renderFailure(screen);
   await expectHeadline(terminal, 'run', 'report.html');
   if (verdict === 'pass') expect(await read('run/summary.md')).toMatch(/^Not tested: .*power cuts/m);

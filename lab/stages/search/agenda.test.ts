@@ -1,6 +1,7 @@
 import { expect, jest, test } from '@jest/globals';
 import { mentioning } from '../../check/testdata/evidence.ts';
 import { nodeSpec } from '../../cluster/node-spec.ts';
+import { screenOf } from '../findings.ts';
 import { Agenda, type DecidedRun, type AgendaItem } from './agenda.ts';
 import { clusterPlans } from './cluster-plans.ts';
 import { concludeWork } from './conclude-work.ts';
@@ -58,7 +59,7 @@ test('a search that ends within the core is inconclusive, and says how far it go
   play(agenda, () => ({ counts: all }), 5);
   const result = conclude(agenda, true);
   expect([exitCodeOf(result), result.blocks]).toEqual([3, true]);
-  expect(result.screen?.headline).toMatch(mentioning('5', '--for', 'TMPDIR'));
+  expect(screenOf(result)?.headline).toMatch(mentioning('5', '--for', 'TMPDIR'));
 });
 
 test.each(['elections', 'operations-ok', 'change:add', 'snapshot-installs', 'fault:pause'])(

@@ -8,6 +8,7 @@ import { nodeSpec } from '../../cluster/node-spec.ts';
 import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 import { scenarioPlan } from '../../formats/plan/scenario/scenario-file.ts';
 import { buildNode } from '../../prepare/build-node.ts';
+import { screenOf } from '../findings.ts';
 import { ClusterPool } from '../pool/cluster-pool.ts';
 import { runCopies } from '../pool/run-copies.ts';
 import { exitCodeOf } from '../result.ts';
@@ -31,7 +32,7 @@ test('a search that is too short for its work is inconclusive, and names the fla
     search,
     signal,
   );
-  expect([exitCodeOf(result), result.screen?.headline]).toEqual([
+  expect([exitCodeOf(result), screenOf(result)?.headline]).toEqual([
     3,
     expect.stringMatching(mentioning('--for')),
   ]);

@@ -6,6 +6,7 @@ import { whileAvailable, type Slot } from '../../search/search-loop.ts';
 import { messageOf } from '../../support/lab-error.ts';
 import { formationMsOf } from '../adapter-check/setup-record.ts';
 import { needsChangeCheck } from '../adapter-check/try-changes.ts';
+import { screenOf } from '../findings.ts';
 import { ClusterPool, type PooledRun } from '../pool/cluster-pool.ts';
 import { deadline } from '../pool/deadline.ts';
 import type { StageResult } from '../result.ts';
@@ -101,7 +102,7 @@ export async function clusterSearcher(
       async preview() {
         // Without shrinking, the final screen follows soon. The final report also raises any error again.
         if (context.shrinks === false || onFailureFound === undefined) return;
-        const { screen } = (await report(false).catch(() => undefined)) ?? {};
+        const screen = await report(false).then(screenOf, () => undefined);
         if (screen === undefined) return;
         onFailureFound(screen);
         onFailureFound = undefined;

@@ -2,6 +2,7 @@
 import type { OverallVerdict } from '../../check/verdict.ts';
 import { seedMax } from '../../support/seed-max.ts';
 import { searchLoop } from '../../search/search-loop.ts';
+import { findingsIn, withRunFindings } from '../findings.ts';
 import type { StageResult } from '../result.ts';
 import type { CheckedRun } from '../run-result.ts';
 import type { Search, Searcher, SeedRun } from './search.ts';
@@ -55,8 +56,7 @@ export async function searchRuns(
     decisive === undefined
       ? concludeSearch(tally, searcher.unit)
       : {
-          ...decisive,
-          findings: reports.flatMap(({ findings = [] }) => findings),
+          ...withRunFindings(decisive, reports.flatMap(findingsIn)),
           evidence: { ...tally, runs: reports.map(({ evidence }) => evidence) },
         };
   return searcher.annotate?.(result) ?? result;

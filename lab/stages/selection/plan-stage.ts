@@ -1,10 +1,10 @@
 /** Runs a given plan, on another host if the first cannot decide it. */
+import { asOneCheck } from '../findings.ts';
 import { skippedStage, type StageResult } from '../result.ts';
 import type { CheckedRun } from '../run-result.ts';
 import type { StageContext } from '../stage.ts';
 import type { Host } from '../testbed/host.ts';
 import { isHost, requireHost, type Testbed } from '../testbed/testbed.ts';
-import { asOneCheck } from './one-check.ts';
 import { planResult } from './plan-outcome.ts';
 import type { Purpose, SelectedPlan } from './selected-plan.ts';
 
@@ -34,15 +34,11 @@ export async function planStage(
   if (checkName === undefined) return result;
   if (ended.outcome === 'skipped')
     return { ...skippedStage(checkName, 'machine', ended), evidence: result.evidence };
-  const failed = ended.outcome === 'failed' ? ended.name : undefined;
   return {
     ...result,
     checks: [asOneCheck(checkName, result.checks), ...(ended.unchecked ?? [])],
-    failed,
     survived: undefined,
     notes: [],
-    scenarioLines: [],
-    held: [],
   };
 }
 

@@ -16,6 +16,7 @@ import type { ScenarioRunner } from './trials.ts';
 import { shrunkRunFolder } from '../../results/report/failed-scenario.ts';
 import { withShrunkRun } from './shrunk-run.ts';
 import { messageOf } from '../../support/lab-error.ts';
+import { screenOf } from '../findings.ts';
 
 /** A slow store gets the time for this many runs one after another, each with its start and so many election timeouts. */
 const slowStore = { runs: 5, timeouts: 15, msMax: 360_000 };
@@ -44,7 +45,8 @@ export async function withShrunkFailure<Evidence extends CheckedRun>(
   if (context.shrinks === false) return saved;
   const ms = timeLimitOf(judgement);
   if (unshrunk !== undefined && !signal.aborted) {
-    if (saved.screen !== undefined) onFailureFound?.(saved.screen);
+    const screen = screenOf(saved);
+    if (screen !== undefined) onFailureFound?.(screen);
     (onProgress ?? logLine)?.(describeWait(ms), 'progress');
   }
   const { shrunk, example } = await shrinkOnClusters(node, { ...context, out: info.directory }, whole, ms);

@@ -15,6 +15,7 @@ import { writeSolutionWithTester } from '../raftgo/go-test/testdata/with-tester.
 import { courseTestsStage } from './course-tests-stage.ts';
 import { describeWith } from '../../support/testing/test-with.ts';
 import { folder, raftLab } from '../../cli/testdata/command-line.ts';
+import { findingsIn } from '../../stages/findings.ts';
 import { sampled } from '../../support/testing/sampled.ts';
 
 const course = join(import.meta.dirname, '../raftgo');
@@ -145,7 +146,7 @@ describeWith('go')('with Go', () => {
   });
 
   test('a failure does not count if only stalls cause it', async () => {
-    const { checks, findings } = await courseTestsStage({ course: raft }, context, {
+    const { checks } = await courseTestsStage({ course: raft }, context, {
       pattern: '5A|Panics',
       seeds: 1,
     });
@@ -154,7 +155,7 @@ describeWith('go')('with Go', () => {
       { name: 'TestSlow5A', outcome: 'failed', concern: 'liveness' },
       { name: 'TestPanics9Z', outcome: 'failed', concern: 'safety' },
     ]);
-    expect(findings).toMatchObject([
+    expect(findingsIn({ checks })).toMatchObject([
       { name: 'TestSlow5A', severity: 'progress' },
       { symptom: 'crash', location: { file: 'raft.go', function: 'GetState' } },
     ]);

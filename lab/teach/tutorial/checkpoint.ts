@@ -6,13 +6,7 @@ import { NodeNotTestable } from '../../conformance/fixture/node-not-testable.ts'
 import { isWaivable } from '../../conformance/fixture/case-result.ts';
 import { findException } from '../../formats/history/find-exception.ts';
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
-import {
-  failedName,
-  inconclusiveStage,
-  isUnmet,
-  skippedStage,
-  type StageResult,
-} from '../../stages/result.ts';
+import { inconclusiveStage, isUnmet, skippedStage, type StageResult } from '../../stages/result.ts';
 import type { Search } from '../../stages/search/search.ts';
 import {
   selectionStage,
@@ -27,8 +21,11 @@ import { clockFor, simulatorIn } from '../../stages/testbed/testbed.ts';
 import type { SimTestbed } from '../../sim/stages/sim-testbed.ts';
 import { jobAttemptsMax } from '../../support/overload.ts';
 import { SimulationError } from '../../sim/simulator/simulation-error.ts';
+import { failedName, findingsIn, screenOf } from '../../stages/findings.ts';
 
 export interface CheckpointResult extends StageResult<Readonly<SelectionEvidence> | undefined> {
+  /** The screen of the checks, reduced to what concerns one step. */
+  readonly screen?: FailureScreen | undefined;
   /** Set if the result is inconclusive for a reason that no earlier step explains. */
   readonly lacks?: 'feature' | 'behaviour' | undefined;
   /** Set if the node threw an exception or could not run, as code does in the middle of an edit. */
@@ -77,8 +74,9 @@ export function checkpointsOf(
         return result;
       } catch (error) {
         // The step's own screen explains the error, so that it has the links to the tutorial.
-        if (error instanceof SimulationError) return { ...error.resultOf('virtual time'), hasCrashed: true };
-        throw error;
+        if (!(error instanceof SimulationError)) throw error;
+        const result = error.resultOf('virtual time');
+        return { ...result, screen: screenOf(result), hasCrashed: true };
       }
     },
   };
@@ -112,11 +110,12 @@ function withNote(result: CheckpointResult, note: string | undefined): Checkpoin
 }
 
 function asCheckpoint(result: SelectionResult): CheckpointResult {
-  const { screen, evidence } = result;
+  const { evidence } = result;
+  const screen = screenOf(result);
   if (evidence.missing !== undefined) return notStarted(evidence.missing);
   if (screen === undefined) return result;
   const hasCrashed = isCrash(result);
-  if ((evidence.run ?? evidence.search) !== undefined) return { ...result, hasCrashed };
+  if ((evidence.run ?? evidence.search) !== undefined) return { ...result, screen, hasCrashed };
   const advice = evidence.cases?.evidence.results.find((each) => each.outcome === 'advice');
   const lacksBehaviour = screen.verdict === 'unfinished' && advice !== undefined;
   return {
@@ -130,7 +129,7 @@ function asCheckpoint(result: SelectionResult): CheckpointResult {
 
 function isCrash(result: SelectionResult): boolean {
   const { api, cases } = result.evidence;
-  if (failedName(result) === nodesStart.name || result.findings?.[0]?.symptom === 'crash') return true;
+  if (failedName(result) === nodesStart.name || findingsIn(result)[0]?.symptom === 'crash') return true;
   if (cases?.evidence.run.obstacle instanceof NodeNotTestable) return true;
   const outputs =
     cases?.evidence.results.map(({ output = '' }) => output) ?? api?.evidence.output.logs.values();
@@ -140,8 +139,8 @@ function isCrash(result: SelectionResult): boolean {
 function notStarted(missing: readonly string[]): CheckpointResult {
   const names = listed(missing.map((feature) => `"${feature}"`));
   const reason = `This step is not started. To start it, add ${names} to the features that your node lists.`;
-  const stage = inconclusiveStage('features', 'node', reason);
-  return { ...stage, screen: { ...stage.screen, verdict: 'unfinished' }, lacks: 'feature' };
+  const stage = inconclusiveStage('features', 'node', reason, { verdict: 'unfinished' });
+  return { ...stage, screen: screenOf(stage), lacks: 'feature' };
 }
 
 /** Removes the counts, the general advice and the replay command, which all expect a complete node. */

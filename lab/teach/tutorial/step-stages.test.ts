@@ -11,16 +11,15 @@ import { readProgress, type SavedProgress } from '../../stages/progress.ts';
 import { describeSteps, StepStages } from './step-stages.ts';
 import { readSteps, stepsNamed } from './steps.ts';
 import { lostWrite } from '../../check/rules/impacts.ts';
+import { withFindings } from '../../stages/findings.ts';
 
 const steps = await readSteps();
+const screen = { headline: '', links: [] };
 const results = {
   passes: (name) => ({ checks: [concludeCheck(name, { runs: 1 })], summary: '', evidence: undefined }),
-  fails: (name) => ({
-    ...inconclusiveStage(name, 'node', ''),
-    checks: [failedCheck(name, 'safety', '')],
-  }),
-  stuck: (name) => inconclusiveStage(name, 'node', ''),
-  unlisted: (name) => ({ ...inconclusiveStage(name, 'node', ''), lacks: 'feature' }),
+  fails: (name) => ({ checks: [failedCheck(name, 'safety', '')], screen, summary: '', evidence: undefined }),
+  stuck: (name) => ({ ...inconclusiveStage(name, 'node', ''), screen }),
+  unlisted: (name) => ({ ...inconclusiveStage(name, 'node', ''), screen, lacks: 'feature' }),
   skipped: (name) => skippedStage(name, 'machine', { reason: '', remedy: '' }),
 } satisfies Record<string, (name: string) => CheckpointResult>;
 
@@ -74,11 +73,12 @@ test('a test case of an earlier step’s line links to that step too', async () 
     name,
     ...lostWrite,
     provenRule: 'committed-on-quorum',
-    screen: { headline: '', links: [] },
+    screen,
   } as const;
+  const failed = results.fails(name);
   const stages = new StepStages(steps, {
     clockFor: () => 'virtual',
-    run: () => Promise.resolve({ ...results.fails(name), findings: [finding] }),
+    run: () => Promise.resolve({ ...failed, checks: withFindings(failed.checks, [finding]) }),
   });
   await runStages(stages.only(stepsNamed('2.2', steps)), { out: '', signal: new AbortController().signal });
   expect(stages.explain()?.links).toContainEqual(['taught in', stepsNamed('1.4', steps)[0]?.link]);

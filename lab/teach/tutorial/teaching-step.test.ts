@@ -50,8 +50,9 @@ test.each([
   const findings = [{ ...findingOfRun(judgement, smallRunInfo), screen: { headline: '', links: [] } }];
   const stage = {
     summary: '',
-    checks: judgement.properties,
-    findings,
+    checks: judgement.properties.map((check) =>
+      check.name === 'linearizable' ? { ...check, findings } : check,
+    ),
     evidence: undefined,
   };
   expect(teachingStep(steps, failureOf(stage))?.id).toBe(id);

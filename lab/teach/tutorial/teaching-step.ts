@@ -3,7 +3,8 @@ import { causesOf, isRaftRule, raftRules, type RaftRuleName } from '../../check/
 import { catalogue } from '../../conformance/api/catalogue.ts';
 import { knownCases } from '../../conformance/cases/all-cases.ts';
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
-import { exitCodeOf, failedName, type StageResult } from '../../stages/result.ts';
+import { failedName, findingsIn } from '../../stages/findings.ts';
+import { exitCodeOf, type StageResult } from '../../stages/result.ts';
 import type { VerifyOutcome } from '../../stages/run-stages.ts';
 import { substepsOf } from './substeps.ts';
 import type { TutorialStep } from './steps.ts';
@@ -39,7 +40,7 @@ const usualRules: Readonly<Partial<Record<string, RaftRuleName>>> = {
 export function failureOf(stage: StageResult): Failure {
   return {
     name: failedName(stage) ?? stage.checks.find(({ outcome }) => outcome === 'inconclusive')?.name,
-    rule: stage.findings?.[0]?.provenRule,
+    rule: findingsIn(stage)[0]?.provenRule,
   };
 }
 

@@ -7,10 +7,10 @@ import { listed } from '../../../check/format.ts';
 import { withoutFeatures } from '../../../conformance/harness/outcome.ts';
 import { aimedStageName, stageName } from '../../../sim/stages/select-tests.ts';
 import type { SimTestbed } from '../../../sim/stages/sim-testbed.ts';
+import { asOneCheck } from '../../../stages/findings.ts';
 import type { SavedProgress } from '../../../stages/progress.ts';
 import {
   exitCodeOf,
-  failedName,
   isUnmet,
   skippedChecks,
   skippedStage,
@@ -18,7 +18,6 @@ import {
 } from '../../../stages/result.ts';
 import type { StageGroups } from '../../../stages/run-stages.ts';
 import { savedReproducerFile } from '../../../stages/saved-failures.ts';
-import { asOneCheck } from '../../../stages/selection/one-check.ts';
 import { untestedOf } from '../../../stages/stage-lines.ts';
 import { featureSkip, type Stage, type StageContext } from '../../../stages/stage.ts';
 import type { Skip } from '../../../support/check-outcome.ts';
@@ -130,7 +129,7 @@ function partStages(verification: Verification, options: PartOptions): StageGrou
       progress?.outcomes.set(key, check.outcome);
     await progress?.save();
     const gaps = skippedChecks(result).filter((skip) => !lacksFeature(skip) && check.outcome === 'passed');
-    return { ...result, failed: failedName(result), checks: [check, ...gaps] };
+    return { ...result, checks: [check, ...gaps] };
   }
 
   let hasEnded = false;

@@ -5,11 +5,12 @@ import type { ApiResult } from '../../../conformance/api/api-result.ts';
 import type { ApiEvidence } from '../../../conformance/api/examination.ts';
 import type { StageResult } from '../../../stages/result.ts';
 import { apiFormat } from '../../../conformance/api/report-api.ts';
+import { screenOf } from '../../../stages/findings.ts';
 import { describeSkip } from '../../../support/check-outcome.ts';
 import { inconclusiveOutcome, outputLines, type JobCheck, type JobOutcome } from './job-outcome.ts';
 
 /** The outcome also records the features that all nodes list in their status. */
-export function contractOutcome({ checks, screen, evidence }: StageResult<ApiEvidence>): JobOutcome {
+export function contractOutcome({ checks, evidence }: StageResult<ApiEvidence>): JobOutcome {
   const { results, features } = evidence;
   const unmapped = results
     .filter((result) => result.outcome === 'skipped')
@@ -29,7 +30,7 @@ export function contractOutcome({ checks, screen, evidence }: StageResult<ApiEvi
     .find(({ cause }) => cause !== 'node');
   const failed = results.find(({ outcome }) => outcome === 'failed');
   if (open !== undefined && failed === undefined) return inconclusiveOutcome(open.name, open.reason);
-  const output = outputLines(screen?.exception ?? [], 'api/nodes');
+  const output = outputLines(screenOf({ checks })?.exception ?? [], 'api/nodes');
   const stored = results.map((result) => ({
     ...resultOf(result),
     ...(result === failed && { output, view: `api/${apiFormat.file}.html` }),

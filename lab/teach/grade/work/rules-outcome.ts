@@ -2,7 +2,7 @@
 import type { TestCase } from '../../../conformance/harness/test-case.ts';
 import type { ConformanceEvidence } from '../../../conformance/stages/evidence.ts';
 import type { SimTestbed } from '../../../sim/stages/sim-testbed.ts';
-import { harmlessRules } from '../../../stages/findings.ts';
+import { findingsIn, harmlessRules } from '../../../stages/findings.ts';
 import type { StageResult } from '../../../stages/result.ts';
 import { simulatorIn } from '../../../stages/testbed/testbed.ts';
 import { clockFields, type JobOutcome } from './job-outcome.ts';
@@ -29,7 +29,7 @@ export function rulesOutcome(
   });
   const real = results.map(({ name }) => name).filter((name) => !simulated.has(name));
   const whyRealTime = real.length > 0 ? `the simulator cannot decide ${real.join(', ')}` : undefined;
-  const harmless = harmlessRules(stage);
+  const harmless = harmlessRules(findingsIn(stage));
   return {
     verdict: 'examined',
     checks,

@@ -8,6 +8,7 @@ import { requireFakePeers } from '../../../conformance/stages/run-cases.ts';
 import type { BuiltNode } from '../../../hosts/choose-cluster.ts';
 import { SimulationError } from '../../../sim/simulator/simulation-error.ts';
 import type { SimTestbed } from '../../../sim/stages/sim-testbed.ts';
+import { screenOf } from '../../../stages/findings.ts';
 import type { StageResult } from '../../../stages/result.ts';
 import type { StageContext } from '../../../stages/stage.ts';
 import { simulatorIn } from '../../../stages/testbed/testbed.ts';
@@ -86,8 +87,8 @@ function withChecks(outcome: JobOutcome, change: (check: JobCheck) => JobCheck):
   return outcome.verdict === 'examined' ? { ...outcome, checks: outcome.checks.map(change) } : outcome;
 }
 
-async function removeIfPassed({ screen }: StageResult, path: string): Promise<void> {
-  if (screen === undefined) await rm(path, { recursive: true, force: true });
+async function removeIfPassed(stage: StageResult, path: string): Promise<void> {
+  if (screenOf(stage) === undefined) await rm(path, { recursive: true, force: true });
 }
 
 /** A node can stop the simulator, for example with an endless loop. That must not end its grading. */

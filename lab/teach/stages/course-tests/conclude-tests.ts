@@ -10,7 +10,7 @@ import type { FailedSeeds, Tally } from '../../raftgo/go-test/search-seeds.ts';
 import { whyOptional, type TestSuite } from '../../raftgo/go-test/test-suite.ts';
 import { excerptOf, functionAt, sourcesOf } from '../../../explain/marks/source-lines.ts';
 import { shellWord } from '../../../support/shell-word.ts';
-import { screenOfAll } from '../../../stages/findings.ts';
+import { withFindings, withScreen } from '../../../stages/findings.ts';
 import type { Finding, StageResult } from '../../../stages/result.ts';
 import type { JudgedProblem } from './confirm-failure.ts';
 import type { ListedProgram } from './test-programs.ts';
@@ -81,7 +81,6 @@ export function concludeTests(search: EndedSearch): StageResult<CourseTestsEvide
   if (first?.outcome === 'failed') {
     const [seed = 1] = first.seeds;
     const failure = {
-      failed: first.test,
       summary: problemTitle(first, clock),
       ...(clock === 'virtual' && { seed }),
     };
@@ -97,9 +96,7 @@ export function concludeTests(search: EndedSearch): StageResult<CourseTestsEvide
     }));
     return {
       ...failure,
-      checks,
-      screen: screenOfAll(findings),
-      findings,
+      checks: withFindings(checks, findings),
       evidence: { outcome: 'failed', ...evidence },
     };
   }
@@ -109,8 +106,7 @@ export function concludeTests(search: EndedSearch): StageResult<CourseTestsEvide
   const some = passed.length === tests.length ? '' : `${passed.length} of `;
   const isComplete = first === undefined && tally.passes.size === tests.length && passed.length > 0;
   return {
-    checks,
-    screen: first && screenOf(first),
+    checks: withScreen(checks, first && screenOf(first)),
     summary:
       passed.length === 0 ? 'no test has a result' : `${some}${countOf(tests.length, 'test')} passed ${how}`,
     notes:

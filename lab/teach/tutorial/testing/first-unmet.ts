@@ -1,5 +1,6 @@
 /** Runs checkpoints in virtual time, and writes no reports. */
 import type { FailureScreen } from '../../../results/report/failure-screen.ts';
+import { findingsIn } from '../../../stages/findings.ts';
 import type { GuestProgram } from '../../sim/guest/guest.ts';
 import { guestSimulator } from '../../sim/simulator/guest-simulator.ts';
 import { isUnmet } from '../../../stages/result.ts';
@@ -58,7 +59,7 @@ export async function firstUnmet(
 
 function unmetAt({ id }: TutorialStep, result: CheckpointResult): Omit<Unmet, 'screen' | 'seconds'> {
   const { name, rule } = failureOf(result);
-  const { headline, location = result.findings?.[0]?.location } = result.screen ?? {};
+  const { headline, location = findingsIn(result)[0]?.location } = result.screen ?? {};
   return {
     step: id,
     check: name,

@@ -12,6 +12,7 @@ import { failureOf } from '../../../tutorial/teaching-step.ts';
 import type { PageFailure } from '../protocol.ts';
 import type { Report } from './report.ts';
 import type { SourceFile } from '../../../../formats/source-location.ts';
+import { findingsIn } from '../../../../stages/findings.ts';
 
 interface Stop {
   readonly screen: FailureScreen;
@@ -30,7 +31,7 @@ export function describeFailure(
   const { verdict = 'fail', headline, exception = [], facts = [], notes = [], links } = screen;
   const linked = (wanted: string): string | undefined =>
     steps.find(({ link }) => links.some(([label, text]) => label === wanted && text === link))?.id;
-  const location = screen.location ?? stage?.findings?.[0]?.location;
+  const location = screen.location ?? (stage && findingsIn(stage)[0]?.location);
   const [thrown] = linesIn(exception.map(([, text]) => text).join('\n'), sources);
   const threw = exceptionHeadline(report?.recording ?? stage?.recording)?.en;
   const rows: Row[] = [
