@@ -9,6 +9,7 @@ import { textChunksOf } from './read-text.ts';
 
 const [first, second] = ['{"name": "Müller 名"}\n', '{"name": "𝄞"}\n'];
 const text = first + second;
+const mebibyte = 2 ** 20;
 const utf16 = (): Buffer => Buffer.from(`\uFEFF${text}`, 'utf16le');
 
 const folder = mkdtempSync(join(tmpdir(), 'porcupine-text-'));
@@ -42,7 +43,7 @@ test.each([Buffer.from(text), utf16()])(
 );
 
 test.each([
-  ['a legacy code page', 'h', Buffer.from('Müller\n', 'latin1'), /not UTF-8/],
+  ['a legacy code page', 'h', Buffer.from('Müller\n', 'latin1'), /not UTF-8.*iconv/],
   ['gzip under another name', 'h', gzipSync(text), /ends in \.gz/],
   ['UTF-16 without a byte-order mark', 'h', Buffer.from('{}', 'utf16le'), /not UTF-8/],
   ['zstd', 'h.zst', zstdCompressSync(text), /unpack it/],
@@ -61,4 +62,23 @@ test.each([
   ],
 ])('rejects %s', async (_, name, bytes, message) => {
   await expect(read(name, bytes)).rejects.toThrow(message);
+});
+
+test('rejects gzip on standard input, and says how to unpack it', async () => {
+  await expect(joined(textChunksOf('-', Readable.from([gzipSync(text)])))).rejects.toThrow(/zcat/);
+});
+
+test('stops reading a gzip file of 16 GiB as soon as it has expanded too far', async () => {
+  const file = join(folder, 'bomb.gz');
+  const member = gzipSync(Buffer.alloc(16 * mebibyte, '\n'));
+  writeFileSync(file, Buffer.concat(Array.from({ length: 1_024 }, () => member)));
+  let length = 0;
+  const readAll = async (): Promise<void> => {
+    for await (const chunk of textChunksOf(file, Readable.from([]))) {
+      length += chunk.length;
+      if (length > 100 * mebibyte) return;
+    }
+  };
+  await expect(readAll()).rejects.toThrow(/expands to more than 64 MiB plus 200 times its size.*zcat/);
+  expect(length).toBeGreaterThan(64 * mebibyte);
 });

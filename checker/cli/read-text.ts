@@ -10,14 +10,19 @@ export type Chunks = AsyncIterable<Uint8Array>;
 /** Size of the chunks in which files are read. Larger chunks are no faster. */
 const chunkBytes = 1 << 22;
 
+/** A gzip file may expand to this many MiB, plus `ratioMax` times its size. Real histories compress 10 to 30 times. */
+const freeMebibytes = 64;
+const ratioMax = 200;
+
 /**
  * Yields the text of a file, or of standard input for `-`. A truncated last character is dropped.
- * @throws HistoryError if the bytes are not such text. Replacing them could make different values equal.
+ * @throws HistoryError if a gzip file is damaged or expands too far, or if the bytes are not such text. Replacing them
+ * could make different values equal.
  */
 export async function* textChunksOf(file: string, standardInput: Chunks): AsyncGenerator<string> {
   const notText = new HistoryError(
     'bad-format',
-    `${file === '-' ? 'standard input' : file} is not UTF-8 text. If it is compressed, unpack it; only a gzip file whose name ends in .gz is read as it is. Otherwise save it as UTF-8.`,
+    `${file === '-' ? 'standard input' : file} is not UTF-8 text. If it is compressed, unpack it, as with "zcat"; only a gzip file whose name ends in .gz is read as it is. Otherwise convert it, as with "iconv -f WINDOWS-1252 -t UTF-8". "grep -naxv '.*'" shows the invalid lines.`,
   );
   let decoder: InstanceType<typeof TextDecoder> | undefined;
   try {
@@ -45,9 +50,18 @@ async function* gunzipped(packed: ReadStream, file: string): Chunks {
       `${file} is not a valid gzip file: ${why}. Get the file again, or remove .gz from its name if it is not compressed.`,
     );
   const gunzip = createGunzip({ chunkSize: 1 << 20 });
+  let unpackedBytes = 0;
   try {
     // An error in either stream is thrown by the iteration.
-    yield* pipeline(packed, gunzip, () => undefined);
+    for await (const bytes of pipeline(packed, gunzip, () => undefined) as Chunks) {
+      unpackedBytes += bytes.length;
+      if (unpackedBytes > freeMebibytes * 2 ** 20 + ratioMax * gunzip.bytesWritten)
+        throw new HistoryError(
+          'bad-format',
+          `${file} expands to more than ${freeMebibytes} MiB plus ${ratioMax} times its size, the limit for a gzip file. If you trust it, unpack it with "zcat".`,
+        );
+      yield bytes;
+    }
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     throw code?.startsWith('Z_') === true ? damaged(message) : error;

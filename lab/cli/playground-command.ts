@@ -47,12 +47,12 @@ async function playground(tour: string | undefined, options: PlaygroundOptions):
   const stopped = untilStopped();
   const link = server.url + path;
   logLine(`Open ${link}  (Ctrl-C to stop)`);
+  await openBrowser(link);
   if (path !== tutorialPath) logLine(`The tutorial, with an editor, is at ${server.url}${tutorialPath}`);
   else if (options.port === undefined && new URL(link).port !== String(usualPort))
     logLine(
       `Port ${usualPort} is taken. The browser shows your saved code only on the port where you wrote it.`,
     );
-  await openBrowser(link);
   await stopped;
 }
 

@@ -184,7 +184,8 @@ class ProcessIncarnation implements HostedIncarnation {
       if (isOwnEnd && disk instanceof RecordedDisk && (await disk.hasRecorderDied()))
         throw new IncompleteRecord(`the recorder was killed, and ${id} with it`);
       const hasRun = wasExecuted && (this.#node.hasServed || !lacksInterpreter(end.code, output));
-      return hasRun ? end : { ...end, failure: cannotRun(command, output) };
+      // A submission's command is no argument of the user. Its failure is the node's, unless the grader's control fails too.
+      return hasRun || command.sandbox !== undefined ? end : { ...end, failure: cannotRun(command, output) };
     } catch (cause) {
       const failure =
         cause instanceof LabError ? cause : new LabError('environment', messageOf(cause), { cause });

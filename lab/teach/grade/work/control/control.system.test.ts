@@ -81,6 +81,14 @@ async function writeSolutionWith(line: string): Promise<void> {
   await writeFile(file, edited(source, handler, `${handler}        ${line}\n`));
 }
 
+/** The header of an ELF executable for SPARC. */
+function binaryForAnotherCpu(): Buffer {
+  const header = Buffer.alloc(64);
+  header.write('\x7FELF\x02\x01\x01', 'latin1');
+  header.set([2, 0, 43, 0], 16);
+  return header;
+}
+
 test.each([
   ['a real node', 'node.py'],
   ['a simulated node', 'simulate.py'],
@@ -123,6 +131,25 @@ test('any other command is checked with the toolchains that its scripts use, and
   await install('python3', 'echo cannot map libpython >&2; exit 1');
   expectNotGraded(await grade(manifest), /known-good[^]*cannot map libpython/);
   await installPython('3.9');
+  expect(await grade(manifest)).toMatchObject(finalZero);
+});
+
+test.each([
+  ['a binary for another CPU', binaryForAnotherCpu()],
+  ['a binary for Windows', Buffer.from('MZ\x90\0\x03\0\0\0', 'latin1')],
+  ['a script that names a missing file of its own as its interpreter', '#!./venv/bin/python\n'],
+])('%s earns nothing', async (_, program) => {
+  await writeFile(at('ada/node'), program, { mode: 0o755 });
+  expect(await grade({ name: 'Ada', command: './node' })).toMatchObject(finalZero);
+});
+
+test('a script is graded once the machine has the interpreter of its first line', async () => {
+  const manifest = { name: 'Ada', command: './node --fast' };
+  for (const line of [at('bin/rare-lisp'), '/usr/bin/env rare-lisp', '/usr/bin/env -S rare-lisp -q']) {
+    await writeFile(at('ada/node'), `#!${line}\n`, { mode: 0o755 });
+    expectNotGraded(await grade(manifest), /known-good submission, .*rare-lisp.*installed/);
+  }
+  await install('rare-lisp', 'exit 1');
   expect(await grade(manifest)).toMatchObject(finalZero);
 });
 

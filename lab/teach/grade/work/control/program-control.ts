@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { glob } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { listed } from '../../../../check/format.ts';
+import { argvOf } from '../../../../cluster/node-spec.ts';
 import type { Manifest } from '../../../../formats/manifest.ts';
 import { toolchains, type Toolchain } from '../../../../hosts/project/toolchains.ts';
 import { readSource } from '../../../sources/starters.ts';
@@ -67,23 +68,40 @@ const emptyPrograms: readonly EmptyProgram[] = [
 
 const prints = 'The control has started.';
 const scriptsMax = 50;
+const controlShell = '/bin/sh';
+/** Captures an absolute path, or a name that `env` looks up. A relative path is a file of the submission. */
+const shebang = /^#![ \t]*(?:\/[\w/]*\/env[ \t]+(?:-S[ \t]*)?(\w[\w.+-]*)|(\/[\w./+-]+))(?!\S)/;
 
 /** @param folder has the submission's files */
 export async function programControl(manifest: Manifest, folder: string): Promise<ControlSubmission> {
   const used = await usedBy(manifest, folder);
+  const interpreter = await interpreterOf(manifest, folder);
+  const others = interpreter === undefined || interpreter === controlShell ? [] : [interpreter];
+  const names = [...used.map(({ name }) => name), ...others];
   // Many runtimes resolve their own folder, which needs access to all folders above it.
   const start = ['cd "$PWD"', ': >"$RAFT_DATA/state"', ...used.map(({ run }) => run), `echo ${prints}`];
-  const build = ['cp start.sh start', 'chmod +x start', ...used.flatMap((each) => each.build ?? [])];
+  const build = [
+    ...others.map((program) => `type ${program}`),
+    'cp start.sh start',
+    'chmod +x start',
+    ...used.flatMap((each) => each.build ?? []),
+  ];
   return {
-    name:
-      used.length === 0 ? 'a shell script' : `an empty program for ${listed(used.map(({ name }) => name))}`,
+    name: names.length === 0 ? 'a shell script' : `an empty program for ${listed(names)}`,
     manifest: { name: 'control', build: build.join(' && '), command: './start' },
     prints,
     write(source) {
-      writeFileSync(join(source, 'start.sh'), ['#!/bin/sh -e', ...start, ''].join('\n'));
+      writeFileSync(join(source, 'start.sh'), [`#!${controlShell} -e`, ...start, ''].join('\n'));
       for (const { file, text } of used) writeFileSync(join(source, file), `${text}\n`);
     },
   };
+}
+
+/** Returns the interpreter that the machine must have for the command to start, if that is a script. */
+async function interpreterOf({ command }: Manifest, folder: string): Promise<string | undefined> {
+  const script = command === undefined ? undefined : await readSource(folder, argvOf(command)[0]);
+  const [, name, path] = shebang.exec(script ?? '') ?? [];
+  return name ?? path;
 }
 
 /**
