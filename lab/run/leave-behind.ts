@@ -1,14 +1,15 @@
 import { hasCompacted } from './nemesis/fall-behind.ts';
 import type { Context, ResolvedFault } from './nemesis/nemesis.ts';
 import type { RunContext } from './run-context.ts';
+
 /** How long a follower stays behind, at most. A slow store would take minutes for `writesBeyondDefaults`. */
-export const behindMsMax = 45_000;
+const behindMsMax = 45_000;
 
 /** Enough for a node that compacts after `snapshotEntries`, and keeps as many. */
 const thresholdsBehind = 6;
 
 /** By default, etcd and openraft keep up to 6,000 entries, and hashicorp/raft and raftexample up to 20,000. */
-export const writesBeyondDefaults = [6_500, 25_000];
+const writesBeyondDefaults = [6_500, 25_000];
 
 /** Many stores compact on a timer, so a longer absence also waits longer after its writes. */
 const waitMs = { min: 1_000, perWrite: 0.3 };

@@ -12,8 +12,6 @@ export interface ScheduleExecutor {
   run(signal: AbortSignal): Promise<void>;
   /** Repeats the steps that could meet one of the `unmet` coverage requirements. `lacking` computes those again. */
   retry(unmet: readonly string[], lacking: () => readonly string[]): Promise<void>;
-  /** Repeats the steps that request a membership change from a leader without a quorum, if the plan has them. */
-  repeatChangeWithoutQuorum(): Promise<void>;
 }
 
 /** Lets a schedule end a fault, and pause while the lab is slow to inject or heal one. */

@@ -228,7 +228,7 @@ function changesWithoutMajority(facts: Facts): MinorityChange[] {
 }
 
 /** Finds membership changes that succeeded although too few nodes could have received them. */
-export function changesWithoutQuorum(facts: Facts): Check {
+function changesWithoutQuorum(facts: Facts): Check {
   const changes = changesWithoutMajority(facts);
   const findings = changes.flatMap((change) => {
     const { invoke, completion, connectivity, nodes, hasOneQuorum } = change;

@@ -7,7 +7,8 @@ import { requireValidPlan } from '../../formats/plan/read-plan.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { historyFile } from '../../run/history-file.ts';
 import { run, type RunOutcome, type RunnerSettings } from '../../run/run.ts';
-import { checkNeeds } from './check-needs.ts';
+import { factsOf } from '../../check/facts/facts.ts';
+import { quietMsNeeded } from '../../check/properties/available.ts';
 import { CheckThread } from './check-thread/check-thread.ts';
 
 type OwnSettings =
@@ -15,7 +16,7 @@ type OwnSettings =
   | 'clusterOptions'
   | 'lacking'
   | 'stopsAtStall'
-  | 'checkNeeds'
+  | 'quietMsNeeded'
   | 'liveCheck'
   | 'openHistory';
 
@@ -56,7 +57,7 @@ export async function runInto(
       ...clusterOptions,
     },
     lacking: (history) => unmetRequirements({ plan, history }),
-    checkNeeds: (history) => checkNeeds({ plan, history }),
+    quietMsNeeded: (history) => quietMsNeeded(factsOf({ plan, history })),
     stopsAtStall: settings.keepGoing !== true && settings.conductor === undefined,
     openHistory: (onFailure) =>
       historyFile(join(directory, 'history.jsonl'), onFailure, clusterOptions?.isPooled),

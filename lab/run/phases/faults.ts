@@ -1,7 +1,6 @@
 /** The phase `faults`: those of the plan or the driver, and then those that coverage and the checks still need. */
 import { isTriggered, type Plan } from '../../formats/plan/plan.ts';
 import { parsePlanned } from '../../formats/plan/scenario/plan-scenarios.ts';
-import { completeChecks } from '../complete-checks.ts';
 import { forceFailovers } from '../failovers.ts';
 import { revertWithinMs } from '../operator.ts';
 import { writeBallast } from '../workload/unchecked-writes.ts';
@@ -17,7 +16,7 @@ export async function injectFaults(
 ): Promise<void> {
   const { context, clients, operator, nemesis } = actors;
   const { plan, recorder, signal } = context;
-  const { conductor: driver, lacking, checkNeeds, nextScenario } = settings;
+  const { conductor: driver, lacking, quietMsNeeded, nextScenario } = settings;
   if (ballastBytes !== undefined) await writeBallast(context, clients, ballastBytes);
   recorder.enter('faults');
   const leastMs = plan.schedule.some(isTriggered) ? 0 : plan.durationMs;
@@ -36,8 +35,11 @@ export async function injectFaults(
       await operator.settle(revertWithinMs);
     await nemesis.schedule?.retry(missing, unmet);
   }
-  if (checkNeeds !== undefined && isPlanned && leastMs >= completeFromMs && mayExtend())
-    await completeChecks(nemesis, operator, checkNeeds(recorder.events));
+  if (quietMsNeeded === undefined || !isPlanned || leastMs < completeFromMs || !mayExtend()) return;
+  // Give each check something to examine, if the plan has not.
+  const quietMs = quietMsNeeded(recorder.events);
+  await operator.provokeRejection();
+  await context.sleep(quietMs);
 }
 
 async function playFurtherScenarios({ context, nemesis }: RunActors, next: NextScenario): Promise<void> {

@@ -3,7 +3,6 @@ import type { HistoryEvent } from '../../formats/history/history.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { PlannedScenario } from '../../formats/plan/scenario/planned-scenario.ts';
 import type { Clients } from '../clients.ts';
-import type { CheckNeeds } from '../complete-checks.ts';
 import type { CreateSchedule, NemesisRunner } from '../nemesis-runner.ts';
 import type { Pins } from '../nemesis/pins.ts';
 import type { Operator } from '../operator.ts';
@@ -62,8 +61,8 @@ export interface PhaseSettings {
   readonly lacking?: (history: readonly HistoryEvent[]) => readonly string[];
   /** Whether a confirmed stall ends the run, if its property decides the verdict. */
   readonly stopsAtStall?: boolean;
-  /** Returns what the run must still do, so that no check is skipped. */
-  readonly checkNeeds?: (history: readonly HistoryEvent[]) => CheckNeeds;
+  /** Returns how long the clients must still go on without faults, so that availability can be checked. */
+  readonly quietMsNeeded?: (history: readonly HistoryEvent[]) => number;
 }
 
 /** What the phases of one run share. */
