@@ -35,7 +35,7 @@ const kinds: readonly (readonly [path: RegExp, content: RegExp | typeof besideRe
   [/\/(?:history\.jsonl|failed\.scenario|recording\.json\.gz)$/, besideRecord],
   [/\/nodes\/(?:(?:n\d+|toxiproxy|setup-[^/]+)\.log|messages\.jsonl(?:\.draft)?)$/, anyContent],
   [/-verify(?:-\d+)*\/\d+-[^/]+\/nodes\/[^/]+\.log$/, anyContent],
-  [/\/(?:last-failures|drill-mistakes)\/[^/]+\.(?:json|rerun)$/, anyContent],
+  [/\/last-failures\/[^/]+\.(?:json|rerun)$/, anyContent],
   [/\/(?:reproducer|step-\d[\w.]*)\.json$/, signatures.reproducer],
   [
     /\/(?:conformance|crash-points|course-tests|later-items|rules(?:-[^/]+)?)\/[^/]+\.json$/,

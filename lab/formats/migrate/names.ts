@@ -30,6 +30,16 @@ export const formerSections: ReadonlyMap<string, string> = new Map([
   ['what-else-a-run-asks-for', 'the-cluster-as-a-whole'],
 ]);
 
+/** A part or an item of a rubric had `says` in place of `description`. One with both is left for the schema to reject. */
+export function migrateDescription(json: unknown): unknown {
+  if (typeof json !== 'object' || json === null || !('says' in json) || 'description' in json) return json;
+  const { says, ...fields } = json;
+  return { ...fields, description: says };
+}
+
+/** The entries of a results folder that only the command `drill` wrote. They are still the lab's, and no source code. */
+export const formerResultEntries: readonly string[] = ['drill-mistakes', 'drill.json'];
+
 /**
  * Maps a test case to the Raft rules under which an earlier release listed that test case. If `--only` or a
  * grading rubric names one of those rules, the test case is still selected.

@@ -5,6 +5,7 @@ import { access, chmod, chown, constants, readdir, stat, writeFile } from 'node:
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { ownTemporaryFolder } from '../../os/work-folder.ts';
 import { usage } from '../../support/lab-error.ts';
+import { formerResultEntries } from '../../formats/migrate/names.ts';
 import { datedName, headOf } from '../../support/lab-files.ts';
 import { openOutput } from '../../support/make-folder.ts';
 import { obstacleIn } from '../../support/results-folder.ts';
@@ -115,14 +116,14 @@ export const sourceFile =
 export async function isPackage(folder: string): Promise<boolean> {
   const namesIn = (path: string): Promise<string[]> => readdir(path).catch(() => []);
   const names = await namesIn(folder);
-  const stored = ['latest', 'last-failures', 'drill-mistakes'];
+  const stored = ['latest', 'last-failures', ...formerResultEntries];
   if (names.some((name) => stored.includes(name) || datedName.test(name))) return false;
   const below = await Promise.all(names.map((name) => namesIn(join(folder, name))));
   return [...names, ...below.flat()].some((name) => sourceFile.test(name));
 }
 
 const labEntry =
-  /^(?:\d{8}T\d{6}-.*|latest|last-failures|drill-mistakes|drill\.json|steps\.json|junit\.xml|summary\.md|(?:verify|findings|failure)\.html)$/;
+  /^(?:\d{8}T\d{6}-.*|latest|last-failures|steps\.json|junit\.xml|summary\.md|(?:verify|findings|failure)\.html)$/;
 /** A folder of reports has one of these files. */
 const labReports = ['rules.json', 'api.json', 'reproducer.json', 'journal.jsonl'];
 
@@ -135,7 +136,11 @@ export async function labOutputIn(folder: string, out = defaultResultsFolder): P
   const found = [];
   for (const store of [...stores].filter((path) => !path.startsWith('..') && !isAbsolute(path)))
     for (const name of await readdir(join(folder, store)).catch(() => []))
-      if (labEntry.test(name) || labReports.some((file) => existsSync(join(folder, store, name, file))))
+      if (
+        labEntry.test(name) ||
+        formerResultEntries.includes(name) ||
+        labReports.some((file) => existsSync(join(folder, store, name, file)))
+      )
         found.push(join(store, name));
   return found;
 }

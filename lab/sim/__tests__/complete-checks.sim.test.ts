@@ -13,7 +13,9 @@ const durationMs = 40_000;
 
 /** Returns how much time without faults the run lacks at its end. */
 async function lackingQuietMs(isExtended: boolean): Promise<number> {
-  const schedule: Step[] = [{ id: 'down', afterMs: 0, forMs: durationMs, fault: { kind: 'kill', target: 'all' } }];
+  const schedule: Step[] = [
+    { id: 'down', afterMs: 0, forMs: durationMs, fault: { kind: 'kill', target: 'all' } },
+  ];
   const plan = { ...planWithoutFaults({ seed: 1, nodes: 3, durationMs, kinds: [], rate: 20 }), schedule };
   const needed = (history: readonly HistoryEvent[]): number => quietMsNeeded(factsOf({ plan, history }));
   const cluster = referenceCluster({ ...plan, conditions: realConditions, checksInvariants: false });

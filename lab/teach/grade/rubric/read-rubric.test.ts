@@ -118,12 +118,12 @@ describe('a rubric', () => {
     [
       'a part without a description',
       whole.replace('    says: Reads.\n', ''),
-      expect.stringMatching(/^9: parts\[1\]: .*description/),
+      expect.stringMatching(/^9: parts\[1\]\.description: is missing/),
     ],
     [
       'an item without a description',
       whole.replace('says: All else., ', ''),
-      expect.stringMatching(/^8: parts\[0\]\.items\[1\]: .*description/),
+      expect.stringMatching(/^8: parts\[0\]\.items\[1\]\.description: is missing/),
     ],
     [
       'two descriptions',

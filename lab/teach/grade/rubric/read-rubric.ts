@@ -55,7 +55,7 @@ export async function readRubric(file: string, onNotice?: (notice: string) => vo
   for (const part of parts) {
     const items: Item[] = [];
     for (const item of part.items) items.push(await readItem(item, part, parts, rest, dirname(file)));
-    const { name, description = '', says = description, needs, judgedBy, points = 0, search } = part;
+    const { name, description: says, needs, judgedBy, points = 0, search } = part;
     const scenarios = topics.flatMap((topic) =>
       part.scenarios?.includes(topic) === true
         ? scenarioNames(topic, part.episodes ?? defaultEpisodes, part.limits === true, part.neighbours)
@@ -94,7 +94,7 @@ async function readItem(
   rest: readonly string[],
   directory: string,
 ): Promise<Item> {
-  const { name, description = '', says = description, needs, plan, seeds = [], contract, rules } = item;
+  const { name, description: says, needs, plan, seeds = [], contract, rules } = item;
   if (contract !== undefined)
     return { kind: 'contract', name, says, sections: Array.isArray(contract) ? contract : rest };
   const about = { name, says, needs: [...new Set([...part.needs, ...needs])] };

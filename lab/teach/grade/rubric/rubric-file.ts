@@ -4,7 +4,7 @@ import * as z from 'zod';
 import { contractSections } from '../../../conformance/api/catalogue.ts';
 import { features } from '../../../formats/plan/features.ts';
 import { topics, isServiceTopic, serviceTopics } from '../../../scenario/topics.ts';
-import { formerSections } from '../../../formats/migrate/names.ts';
+import { formerSections, migrateDescription } from '../../../formats/migrate/names.ts';
 import { messageOf } from '../../../support/lab-error.ts';
 import { selectCases } from '../../../conformance/cases/all-cases.ts';
 import { courseParts } from '../../../conformance/harness/test-case.ts';
@@ -58,35 +58,14 @@ export const searchSchema = z.strictObject({
   without: z.array(z.enum(['restarts', 'idempotency', 'snapshot', 'membership', 'transfer'])).default([]),
 });
 
-const descriptionFields = {
-  /** The expected behaviour, shown to the student. */
-  description: z.string().min(1).optional(),
-  /**
-   * The former name of `description`. A rubric file can use either name, but journals and digests always use
-   * `says`.
-   */
-  says: z.string().min(1).optional(),
-};
-
-function requireOneDescription(
-  { description, says }: z.infer<z.ZodObject<typeof descriptionFields>>,
-  context: Pick<z.RefinementCtx, 'addIssue'>,
-): void {
-  if (description === undefined && says === undefined)
-    context.addIssue({ code: 'custom', message: 'needs a description of the expected behaviour' });
-  if (description !== undefined && says !== undefined)
-    context.addIssue({
-      code: 'custom',
-      path: ['says'],
-      message: 'is the former name of description; remove it',
-    });
-}
+/** The expected behaviour, shown to the student. */
+const description = z.string().min(1);
 
 const fileItemSchema = z
   .strictObject({
     name,
     ...fieldsWithoutCaps.item,
-    ...descriptionFields,
+    description,
     /** Features that a node must list in its status to be graded on this item, in addition to the part's. */
     needs,
     /** A plan file (docs/reference/plan.md), relative to the rubric. Its run must pass with every seed. */
@@ -113,7 +92,6 @@ const fileItemSchema = z
       .optional(),
   })
   .superRefine((item, context) => {
-    requireOneDescription(item, context);
     const kinds = [item.rules ?? item.plan, item.contract].filter((kind) => kind !== undefined);
     if (kinds.length !== 1)
       context.addIssue({
@@ -149,7 +127,7 @@ const filePartSchema = z
     limits: z.boolean().optional(),
     /** How many neighbours of its scenarios each topic gets. With any, the aimed search tries neighbours too. */
     neighbours: z.int().min(0).max(2_000).optional(),
-    ...descriptionFields,
+    description,
     /** Features that a node must list in its status to be graded on this part of the rubric. */
     needs,
     /**
@@ -164,10 +142,13 @@ const filePartSchema = z
     covers: z.array(z.enum(courseParts)).min(1).optional(),
     /** Test cases that need one of these are not covered. */
     without: z.array(z.enum(['writes', 'disk-faults', ...features])).optional(),
-    items: z.array(fileItemSchema).min(1).superRefine(requireDifferentNames).default([]),
+    items: z
+      .array(z.preprocess(migrateDescription, fileItemSchema))
+      .min(1)
+      .superRefine(requireDifferentNames)
+      .default([]),
   })
   .superRefine((part, context) => {
-    requireOneDescription(part, context);
     const rests = part.items.filter((item) => item.rules === 'rest').length;
     if (part.covers === undefined && (rests > 0 || part.without !== undefined))
       context.addIssue({
@@ -210,7 +191,10 @@ export const rubricFileSchema = z
     service: z.enum(serviceApis).optional(),
     caps: capsSchema.optional(),
     ...fieldsWithoutCaps.rubric,
-    parts: z.array(filePartSchema).min(1).superRefine(requireDifferentNames),
+    parts: z
+      .array(z.preprocess(migrateDescription, filePartSchema))
+      .min(1)
+      .superRefine(requireDifferentNames),
   })
   .superRefine((rubric, context) => {
     const reject = (path: (string | number)[], message: string): void =>

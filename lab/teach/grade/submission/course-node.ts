@@ -1,6 +1,6 @@
 /** Turns a student's raft.go from a university course, which comes without a manifest, into a submission. */
-import { hash } from 'node:crypto';
 import { basename, dirname, join } from 'node:path';
+import { storedDigest } from '../../../formats/migrate/submission.ts';
 import { readFolder, type FolderEntry } from '../../../support/read-folder.ts';
 import { contentDigest } from './content-digest.ts';
 import { intendedName, isCalledOld } from '../../../hosts/project/file-names.ts';
@@ -60,7 +60,7 @@ export async function courseNode({
   if (copies.length === 0 && basename(main) === raftName)
     return {
       directory,
-      digest: digestOf(await contentDigest(directory, entries), chosen, candidates),
+      digest: storedDigest(await contentDigest(directory, entries), main, candidates),
       node,
       others,
     };
@@ -71,7 +71,7 @@ export async function courseNode({
   const digest = await contentDigest(staged, await readFolder(staged, submissionLimits));
   return {
     directory: staged,
-    digest: digestOf(digest, chosen, candidates),
+    digest: storedDigest(digest, main, candidates),
     node,
     others,
     rivals: rivalsAmong(goFiles, copies),
@@ -106,22 +106,4 @@ function copiesAmong(files: readonly GoFile[], main: string): string[] {
     else kept.push(file);
   }
   return copies;
-}
-
-/**
- * Returns the digest by which the journal identifies the submission. This is normally the digest of the
- * content.
- *
- * Earlier releases graded the least deeply nested raft.go, or the one with the best name. If this release selects
- * another file, its path is added to the digest. Old results for the wrong file are then not reused.
- */
-function digestOf(content: string, chosen: Candidate, candidates: readonly Candidate[]): string {
-  const depthOf = ({ entry }: Candidate): number => entry.path.split('/').length;
-  const isLeastDeep = candidates.every(
-    (candidate) => basename(candidate.entry.path) !== raftName || depthOf(candidate) >= depthOf(chosen),
-  );
-  const isFirstByName = candidates.find(({ kind }) => kind !== 'archive')?.entry === chosen.entry;
-  return isLeastDeep && isFirstByName
-    ? content
-    : hash('sha256', content + chosen.entry.path).slice(0, content.length);
 }

@@ -21,9 +21,6 @@ const languages = [
   { language: 'typescript', extension: '.ts', declaration: /\bclass Raft\b/, imports: /\.\/plumbing\b/ },
 ] as const;
 
-/** The student's file in the starters that had no folder `plumbing` yet. */
-export const formerSources: readonly string[] = ['main.go', 'Node.java', 'node.py', 'src/main.rs', 'node.ts'];
-
 function byExtension(path: string): (typeof languages)[number] | undefined {
   const own = extname(intendedName(basename(path)));
   return languages.find(({ extension }) => extension === own);

@@ -9,7 +9,8 @@ import { raftName } from '../../sources/raft-sources.ts';
 import { readSource, starterOf } from '../../sources/starters.ts';
 import { readFolder } from '../../../support/read-folder.ts';
 import type { SubmissionFiles, SubmittedWork } from './selection.ts';
-import { formerSources, isHandedOut } from './starter-files.ts';
+import { formerStarterSources } from '../../../formats/migrate/submission.ts';
+import { isHandedOut } from './starter-files.ts';
 import { submissionLimits } from './submission.ts';
 
 export async function workIn({ directory, digest, node }: SubmissionFiles): Promise<SubmittedWork> {
@@ -26,7 +27,9 @@ export async function workIn({ directory, digest, node }: SubmissionFiles): Prom
       Promise.all(paths.map((path) => readSource(directory, path)));
     // The student's file is missing if it was renamed, or uploaded without its folder.
     const listed = await read('simulation' in node ? (node.simulation?.sources.slice(0, 1) ?? []) : []);
-    return whole(listed.includes(undefined) || (await read(formerSources)).some((text) => isHandedOut(text)));
+    return whole(
+      listed.includes(undefined) || (await read(formerStarterSources)).some((text) => isHandedOut(text)),
+    );
   }
   const plumbing = await readPlumbing(starter);
   const isOwn = (path: string): boolean =>

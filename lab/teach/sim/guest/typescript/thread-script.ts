@@ -32,6 +32,6 @@ async function isUnchangedStarter({ directory, env }: GuestCommand, manifest: Ma
   const { type } = JSON.parse(await read(directory, 'package.json')) as { type?: unknown };
   if (type !== 'module' || Object.keys(env).length > 0) return false;
   const { replaced, edited } = await starterProject(directory, await readStarter('typescript'), manifest);
-  // The thread uses neither file, so those of an earlier release will do.
+  // The thread uses neither file, so they may differ from the lab's.
   return edited.length === 0 && replaced.every((path) => ['simulation/main.ts', 'Dockerfile'].includes(path));
 }
