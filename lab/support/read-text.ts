@@ -1,7 +1,7 @@
 /** Reads a text file that the user supplied, in any supported encoding. */
 import { readFile, stat } from 'node:fs/promises';
 import { LabError, messageOf, usage } from './lab-error.ts';
-import { notText, textDecoderFor } from './text-decoder.ts';
+import { textDecoderFor } from './text-decoder.ts';
 
 const mebibyte = 2 ** 20;
 
@@ -14,9 +14,9 @@ export async function readText(path: string, what: string, mebibytesMax: number)
     throw new LabError('usage', `cannot read ${what} ${path}: ${messageOf(cause)}`, { cause });
   });
   try {
-    return textDecoderFor(bytes).decode(bytes);
-  } catch {
-    throw usage(notText(path));
+    return textDecoderFor(path, bytes)(bytes);
+  } catch (error) {
+    throw usage(messageOf(error));
   }
 }
 

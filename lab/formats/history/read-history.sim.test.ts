@@ -154,6 +154,8 @@ describe('reading a history', () => {
       expect(await readHistory(file)).toMatchObject({ events: history, note: expect.any(String) });
       await writeFile(file, whole.replaceAll('"a"', '"ä"'), 'latin1');
       await expect(readHistory(file)).rejects.toThrow(/history\.jsonl.*UTF-8/);
+      await writeFile(file, whole, 'utf16le');
+      await expect(readHistory(file)).rejects.toThrow(/history\.jsonl.*UTF-8/);
       for (const encoding of ['utf8', 'utf16le'] as const) {
         await writeFile(file, `\uFEFF${whole}`, encoding);
         expect((await readHistory(file)).events).toEqual(history);

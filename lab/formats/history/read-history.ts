@@ -9,7 +9,7 @@ import type { LiveViolation } from '@raft-lab/workloads';
 import type { z } from 'zod';
 import { LabError } from '../../support/lab-error.ts';
 import { parseJson } from '../../support/parse-json.ts';
-import { notText, textDecoderFor } from '../../support/text-decoder.ts';
+import { NotText, textDecoderFor, type Decode } from '../../support/text-decoder.ts';
 import {
   clientEventSchema,
   nemesisEventSchema,
@@ -61,22 +61,21 @@ export async function readHistory(
 ): Promise<StoredHistory> {
   const parser = new HistoryParser(file);
   let bytesLeft = memoryBytes / memoryPerByte;
-  let decoder: ReturnType<typeof textDecoderFor> | undefined;
+  let decode: Decode | undefined;
   try {
     const { size } = await stat(file);
     if (size > bytesLeft) parser.checkWhileParsing(size * memoryPerByte);
     for await (const bytes of createReadStream(file, {
       highWaterMark: chunkBytes,
     }) as AsyncIterable<Buffer>) {
-      decoder ??= textDecoderFor(bytes);
-      parser.add(decoder.decode(bytes, { stream: true }));
+      decode ??= textDecoderFor(file, bytes);
+      parser.add(decode(bytes, { stream: true }));
       bytesLeft -= bytes.length;
       if (bytesLeft < 0) parser.stopLoading();
     }
   } catch (cause) {
     if (cause instanceof LabError) throw cause;
-    if ((cause as NodeJS.ErrnoException).code === 'ERR_ENCODING_INVALID_ENCODED_DATA')
-      throw new LabError('store', notText(file), { cause });
+    if (cause instanceof NotText) throw new LabError('store', cause.message, { cause });
     throw new LabError(
       'usage',
       `Expected a history at ${file}, which cannot be read (${String(cause)}). Pass the directory of a run, such as store/latest, with its files unpacked.`,

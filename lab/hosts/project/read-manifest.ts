@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { LocatedDocument } from '../../formats/plan/located-document.ts';
 import { problemLines } from '../../support/file-error.ts';
 import type { FolderEntry } from '../../support/read-folder.ts';
-import { notText, textDecoderFor } from '../../support/text-decoder.ts';
+import { messageOf } from '../../support/lab-error.ts';
+import { textDecoderFor } from '../../support/text-decoder.ts';
 import { manifestSchema, type Manifest } from '../../formats/manifest.ts';
 
 /** Maximum size of a manifest. A typical one has only two fields. */
@@ -22,9 +23,9 @@ export async function readManifest(
   const content = await readFile(join(directory, path));
   let text;
   try {
-    text = textDecoderFor(content).decode(content);
-  } catch {
-    return { problem: notText(path) };
+    text = textDecoderFor(path, content)(content);
+  } catch (error) {
+    return { problem: messageOf(error) };
   }
   const parsed = new LocatedDocument(text).parse(manifestSchema);
   return 'data' in parsed ? parsed.data : { problem: problemLines(path, parsed.problems) };
