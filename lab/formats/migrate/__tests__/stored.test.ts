@@ -82,6 +82,27 @@ test('a rubric may use the former names of contract sections', async () => {
   ]);
 });
 
+test('a rubric with deductions has a part with partial credit for each item, and says so', async () => {
+  const notices: string[] = [];
+  const rubric = await readRubric(join(withTriggers, 'rubric/rubric.yaml'), (notice) => notices.push(notice));
+  expect(rubric).toMatchObject({
+    caps: { data: 80, progress: 90, harmless: 100 },
+    parts: [
+      { name: 'election', line: { name: 'vote' }, points: 4 },
+      { name: 'replication', line: { name: 'majority' }, points: 6 },
+    ],
+  });
+  expect(notices).toEqual([expect.stringContaining('deductions')]);
+});
+
+test('a rubric may have `says` in place of `description`', async () => {
+  const { parts } = await readRubric(join(stored, 'class-rubric.yaml'));
+  expect(parts[0]).toMatchObject({
+    says: 'The node answers every call as the contract words it.',
+    items: [{ says: 'Keeps registers.' }],
+  });
+});
+
 test('a report that is written again keeps the recording of its run', async () => {
   await cp(join(withScenarios, 'runs/starter-with-recording'), copy, { recursive: true });
   const reportBytes = async (): Promise<number> => {
