@@ -97,7 +97,7 @@ async function replay(command: Command, paths: Paths, options: ReplayOptions): P
   const saved = await Promise.all(paths.map(readSavedTest));
   const [first] = saved;
   const needsCopies = first !== undefined && 'plan' in first && copiesOf(first.plan) > 1;
-  // The run has the same plan, and also the targets of its faults. A run of an earlier release lacks the file.
+  // The run has the same plan, and also the targets of its faults.
   if (paths.length === 1 && options.junit === undefined && !needsCopies && isInRun(paths[0], savedTestFile))
     return replayRun(dirname(paths[0]), options);
   if (

@@ -66,7 +66,7 @@ async function progressOf(
   { rubric, out, fromStart }: RubricOptions,
 ): Promise<SavedProgress | undefined> {
   if (rubric === undefined) return undefined;
-  // Defaults are left out, as in the keys that earlier releases stored.
+  // Defaults are left out, so that naming one finds the same progress.
   const key = [
     ...nodeArguments(spec).filter((word) => word !== '--reference'),
     ...flag('--rubric', rubric === 'default' ? undefined : rubric),

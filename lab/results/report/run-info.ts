@@ -91,7 +91,7 @@ export function reproducingScenario({
   return !needsPlan && shrunk !== undefined && 'text' in shrunk ? shrunk : undefined;
 }
 
-/** Returns the one command that repeats a failed run. A run of an earlier release may have only its folder. */
+/** Returns the one command that repeats a failed run. Without a reproducer, that names the run's folder. */
 export function replayOf(info: RunInfo): string | undefined {
   return reproducingScenario(info)?.replay ?? info.reproducer?.again ?? info.firstReproducer ?? info.replay;
 }

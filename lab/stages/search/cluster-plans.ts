@@ -84,7 +84,7 @@ export async function clusterPlans(
   const [shortestMs] = (times ?? defaultTimes).electionMs;
   const limits = {
     times,
-    // A rubric and the tutorial keep the episodes with which they were released.
+    // The episodes of a rubric and of the tutorial have no lasting latency.
     ...(shape.excusesPauses !== true && {
       latencyMsMax: Math.min(latencyMax.ms, Math.ceil(latencyMax.timeoutShare * shortestMs)),
     }),

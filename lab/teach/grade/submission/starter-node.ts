@@ -70,7 +70,6 @@ export async function starterNode(
     .filter(({ as }) => !as.startsWith('../') && as !== starter.source);
   const own = await stageFiles([...helpers, { directory, entry: main, as: starter.source }], staging);
   const content = await contentDigest(own, await readFolder(own, submissionLimits));
-  // Earlier releases stored `content` for the same files, as a submission without a node.
   const digest = hash('sha256', starter.language + content).slice(0, content.length);
   const project = await starterProject(own, starter);
   const version = hash('sha256', JSON.stringify([project.manifest, ...(await readPlumbing(starter))]));
