@@ -12,7 +12,7 @@ import type { Transport } from './sim-program.ts';
 const earlyFailure = { chance: 0.7, withinMs: 100 };
 
 /** What happens to one message. */
-export interface Fate {
+export interface Delivery {
   readonly isLost: boolean;
   /** Whether it may arrive before earlier messages. */
   readonly overtakes: boolean;
@@ -48,7 +48,7 @@ export class NetworkFaults {
   }
 
   /** The order of the draws is part of what a stored seed means, and differs between the transports. */
-  fate(from: NodeId, to: NodeId): Fate {
+  delivery(from: NodeId, to: NodeId): Delivery {
     const { lost, reordered, delayMs: usual } = this.#context.conditions.network;
     const { areOn } = this.#context.faults;
     const random = this.#randomOf(from, to);
@@ -61,7 +61,7 @@ export class NetworkFaults {
   }
 
   /** Returns the delay of a second copy of a message that was sent, or undefined if there is none. */
-  duplicateMs({ usualMs }: Fate, mayDuplicate: boolean): number | undefined {
+  duplicateMs({ usualMs }: Delivery, mayDuplicate: boolean): number | undefined {
     const { conditions, faults } = this.#context;
     if (!this.#hasConnections || !faults.areOn) return undefined;
     const isDuplicated = this.#random.chance(conditions.network.duplicated) && mayDuplicate;

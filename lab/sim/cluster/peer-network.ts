@@ -110,24 +110,24 @@ export class PeerNetwork {
     if (!this.#hasConnections && call !== undefined && !isResponse)
       call.timeout = time.after(responseTimeoutMs * nsPerMs, () => call.end());
     this.bytesSent.set(from, (this.bytesSent.get(from) ?? 0) + payload.bytes);
-    const fate = this.#faults.fate(from, to);
-    if (fate.isLost) {
+    const delivery = this.#faults.delivery(from, to);
+    if (delivery.isLost) {
       counts.messagesLost += 1;
       this.#lose(message, this.#emitSent(message), 'network');
       return true;
     }
-    const sent = this.#transmit(message, receiver, fate.delayMs, fate.overtakes);
+    const sent = this.#transmit(message, receiver, delivery.delayMs, delivery.overtakes);
     if (payload.resendKey !== undefined) {
       const last = this.#lastRequests.get(to) ?? new Map<string, () => void>();
       last.set(
         `${from} ${payload.resendKey}`,
-        () => void this.#transmit(message, receiver, fate.usualMs, true),
+        () => void this.#transmit(message, receiver, delivery.usualMs, true),
       );
       this.#lastRequests.set(to, last);
     }
     if (sent !== 'sent') return sent !== 'refused';
-    if (fate.overtakes) counts.messagesOvertaken += 1;
-    const duplicateMs = this.#faults.duplicateMs(fate, payload.mayDuplicate === true);
+    if (delivery.overtakes) counts.messagesOvertaken += 1;
+    const duplicateMs = this.#faults.duplicateMs(delivery, payload.mayDuplicate === true);
     if (duplicateMs !== undefined) {
       counts.messagesRepeated += 1;
       this.#transmit(message, receiver, duplicateMs, true);
