@@ -2,30 +2,12 @@
  * Reconstructs the state of a simulated cluster at any time, by replaying events from the nearest earlier
  * checkpoint.
  */
-import { firstIndex } from '../support/first-index.ts';
-import type { Entry } from '@raft-lab/node/core/entry.ts';
-import { decodeCommand } from '@raft-lab/node/registers/command.ts';
 import type { Message } from '@raft-lab/node/core/messages.ts';
-import {
-  initialNode,
-  type LinkCut,
-  type LoggedEntry,
-  type DiagramMark,
-  type Moment,
-  type NodeMoment,
-  type NodeRole,
-  type Transmission,
-  type TimeWindow,
-} from '../explain/diagram/moment.ts';
+import type { DiagramMark, Moment, TimeWindow, Transmission } from '../explain/diagram/moment.ts';
 import { RoleSpans } from '../explain/diagram/role-spans.ts';
-import { describeEntry, describeMessage } from './describe-message.ts';
-import type { WorldEvent } from './world/world-event.ts';
-
-/** Nodes other than the reference node have their messages and states described for them. */
-export type MomentEvent =
-  | WorldEvent
-  | ({ readonly kind: 'described' } & Pick<Transmission, 'id' | 'from' | 'to' | 'topic' | 'says'>)
-  | { readonly kind: 'known'; readonly node: string; readonly fields: Partial<NodeMoment> };
+import { firstIndex } from '../support/first-index.ts';
+import { describeMessage } from './describe-message.ts';
+import { advance, copied, firstFrame, type Frame, type MomentEvent } from './moment-frame.ts';
 
 /** Number of events between two checkpoints. */
 const checkpointInterval = 2_000;
@@ -36,30 +18,6 @@ const checkpointInterval = 2_000;
 const flightNsMax = 500e6;
 /** How far in virtual time `next` and `previous` search for an event to step to. */
 const lookAheadNs = 1e9;
-
-interface NodeFrame extends NodeMoment {
-  /** When the node last requested votes. */
-  readonly voteRequestNs?: number;
-  /** The pending disk writes. `last` is the last log index that will be durable once the write completes. */
-  readonly writes: readonly { readonly sequence: number; readonly last: number }[];
-}
-
-/**
- * The state of the cluster at one time. `NodeFrame` objects are immutable, so copying the map and the set is
- * enough to take a checkpoint.
- */
-interface Frame {
-  readonly nodes: Map<string, NodeFrame>;
-  /** Ids of the messages in flight. */
-  readonly inFlightIds: Set<number>;
-  cuts: readonly LinkCut[];
-}
-
-const copied = ({ nodes, inFlightIds, cuts }: Frame): Frame => ({
-  nodes: new Map(nodes),
-  inFlightIds: new Set(inFlightIds),
-  cuts,
-});
 
 export class Moments {
   readonly #events: { readonly event: MomentEvent; readonly atNs: number }[] = [];
@@ -74,11 +32,7 @@ export class Moments {
 
   constructor(nodes: readonly string[], { stepsToHeartbeats = false } = {}) {
     this.#stepsToHeartbeats = stepsToHeartbeats;
-    this.#present = {
-      nodes: new Map(nodes.map((id) => [id, { ...initialNode(id), writes: [] }])),
-      inFlightIds: new Set(),
-      cuts: [],
-    };
+    this.#present = firstFrame(nodes);
   }
 
   take(event: MomentEvent, atNs: number): void {
@@ -194,168 +148,6 @@ export class Moments {
     const passage = this.#transmissions[id - 1];
     if (passage !== undefined) this.#transmissions[id - 1] = { ...passage, ...change };
   }
-}
-
-function advance(frame: Frame, event: MomentEvent, atNs: number): void {
-  switch (event.kind) {
-    case 'sent':
-      frame.inFlightIds.add(event.id);
-      change(frame, event.from, (node) => onVoteRequest(node, event.message, atNs));
-      return;
-    case 'arrived':
-      frame.inFlightIds.delete(event.id);
-      change(frame, event.to, (node) => onVote(node, event.from, event.message));
-      return;
-    case 'described':
-      frame.inFlightIds.add(event.id);
-      return;
-    case 'known':
-      change(frame, event.node, () => event.fields);
-      return;
-    case 'delivered':
-    case 'lost':
-      frame.inFlightIds.delete(event.id);
-      return;
-    case 'cut':
-      frame.cuts = event.flows;
-      return;
-    case 'due':
-    case 'sent-line':
-    case 'printed':
-    case 'inspected':
-    case 'trace':
-    case 'violation':
-      return;
-    default:
-      change(frame, event.node, (node) => changeOf(node, event, atNs));
-  }
-}
-
-function change(
-  frame: Frame,
-  id: string,
-  changeOfNode: (node: NodeFrame) => Partial<NodeFrame> | undefined,
-): void {
-  const node = frame.nodes.get(id) ?? { ...initialNode(id), writes: [] };
-  const changed = changeOfNode(node);
-  if (changed !== undefined) frame.nodes.set(id, { ...node, ...changed });
-}
-
-/**
- * Starts a new vote tally when a node requests votes or pre-votes. A candidate sends its requests to all
- * peers at the same timestamp, so further requests with that timestamp do not reset the tally.
- */
-function onVoteRequest(
-  { id, role, voteRequestNs }: NodeFrame,
-  message: Message,
-  atNs: number,
-): Partial<NodeFrame> | undefined {
-  if (message.kind !== 'vote-request' || !isCampaign(role) || voteRequestNs === atNs) return undefined;
-  return { role: message.pre ? 'pre-candidate' : 'candidate', votes: [id], voteRequestNs: atNs };
-}
-
-/** Adds a granted vote to the candidate's tally, if it belongs to the current election. */
-function onVote(
-  { role, term, votes = [] }: NodeFrame,
-  from: string,
-  message: Message,
-): Partial<NodeFrame> | undefined {
-  if (message.kind !== 'vote' || !message.granted || !isCampaign(role)) return undefined;
-  const campaignTerm = role === 'pre-candidate' ? term + 1 : term;
-  const counts =
-    message.pre === (role === 'pre-candidate') && message.term === campaignTerm && !votes.includes(from);
-  return counts ? { votes: [...votes, from] } : undefined;
-}
-
-function isCampaign(role: NodeRole): boolean {
-  return role === 'candidate' || role === 'pre-candidate';
-}
-
-type NodeEvent = Extract<
-  WorldEvent,
-  { readonly kind: 'state' | 'recovered' | 'status' | 'timer' | 'wrote' | 'flushed' | 'applied' }
->;
-
-function changeOf(node: NodeFrame, event: NodeEvent, atNs: number): Partial<NodeFrame> {
-  switch (event.kind) {
-    case 'state':
-      return { state: event.state };
-    case 'recovered': {
-      const { base, entries, hardState } = event.recovered;
-      const last = entries.at(-1)?.index ?? base.index;
-      return {
-        entries: entries.map(logged),
-        lastIndex: last,
-        flushedIndex: last,
-        writes: [],
-        term: hardState.term,
-        votedFor: hardState.votedFor,
-        registers: new Map(),
-        role: 'follower',
-        snapshotIndex: base.index,
-        commitIndex: base.index,
-      };
-    }
-    case 'status': {
-      const { term, leader, commitIndex, snapshotIndex, voters, outgoing } = event.status;
-      const role =
-        event.status.role === 'candidate' && node.role !== 'candidate' ? 'pre-candidate' : event.status.role;
-      const isDecided = !isCampaign(role) && (role !== 'leader' || commitIndex > node.commitIndex);
-      const entries = node.entries.filter(({ index }) => index > snapshotIndex);
-      return {
-        role,
-        term,
-        leader,
-        commitIndex,
-        snapshotIndex,
-        voters,
-        outgoing,
-        entries,
-        ...(isDecided ? { votes: [] } : {}),
-      };
-    }
-    case 'timer':
-      return { timer: { endNs: atNs + event.timeoutNs, longestNs: event.timeoutNsMax } };
-    case 'wrote': {
-      const { sequence, base, truncateFrom, entries, hardState } = event.write;
-      const from = Math.min(truncateFrom ?? Infinity, entries[0]?.index ?? Infinity);
-      const kept = node.entries.filter(({ index }) => index < from);
-      const all =
-        entries.length === 0 && truncateFrom === null ? node.entries : [...kept, ...entries.map(logged)];
-      const last = Math.max(all.at(-1)?.index ?? 0, base?.position.index ?? 0, node.snapshotIndex);
-      return {
-        entries: all,
-        lastIndex: last,
-        writes: [...node.writes, { sequence, last }],
-        flushedIndex: Math.min(node.flushedIndex, from - 1),
-        ...(hardState === null ? {} : { votedFor: hardState.votedFor }),
-      };
-    }
-    case 'flushed': {
-      const done = node.writes.findLast(({ sequence }) => sequence <= event.sequence);
-      const writes = node.writes.filter(({ sequence }) => sequence > event.sequence);
-      return { writes, flushedIndex: Math.min(done?.last ?? node.flushedIndex, node.lastIndex) };
-    }
-    case 'applied': {
-      if (event.values.length === 0) return {};
-      const registers = new Map(node.registers);
-      for (const [key, value] of event.values) {
-        if (value === null) registers.delete(key);
-        else registers.set(key, value);
-      }
-      return { registers };
-    }
-  }
-}
-
-function logged(entry: Entry): LoggedEntry {
-  return { index: entry.index, term: entry.term, says: describeEntry(entry), values: valuesOf(entry) };
-}
-
-function valuesOf({ payload }: Entry): readonly string[] {
-  if (payload.kind === 'configuration') return payload.configuration.voters;
-  const operation = payload.kind === 'command' ? decodeCommand(payload.command).operation : undefined;
-  return operation?.kind === 'write' ? [operation.value] : [];
 }
 
 /** Returns the index of the first item after `atNs`, by binary search. The items must be sorted by time. */

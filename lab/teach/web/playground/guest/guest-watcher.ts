@@ -10,7 +10,7 @@ import type { Fields, Value } from '../../../../formats/recording/recording.ts';
 import { unknownTerm, type NodeMoment } from '../../../../explain/diagram/moment.ts';
 import { formatValue, isList } from '../../../../formats/recording/values.ts';
 import { parseJson } from '../../../../support/parse-json.ts';
-import type { MomentEvent } from '../../../../sim/moments.ts';
+import type { MomentEvent } from '../../../../sim/moment-frame.ts';
 import type { WorldEvent } from '../../../../sim/world/world-event.ts';
 import type { Print } from '../../../../formats/recording/program-run.ts';
 import { inNs } from '../setup.ts';

@@ -2,7 +2,7 @@
 import type { HistoryEvent, NodeId } from '../../../../formats/history/history.ts';
 import type { DiagramMark } from '../../../../explain/diagram/moment.ts';
 import type { SourceStep } from '../../../../explain/story/source-story.ts';
-import type { MomentEvent } from '../../../../sim/moments.ts';
+import type { MomentEvent } from '../../../../sim/moment-frame.ts';
 import type { Print } from '../../../../formats/recording/program-run.ts';
 import type { PlaygroundAction, Setup, TimedAction } from '../actions.ts';
 import type { Alerts } from '../manual-run.ts';
