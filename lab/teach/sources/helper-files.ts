@@ -1,9 +1,11 @@
 /** Finds the source files that a student has added to a starter. */
 import { readdir } from 'node:fs/promises';
 import { extname, join } from 'node:path';
+import type { Manifest } from '../../formats/manifest.ts';
+import { loaderMissesFiles } from '../../formats/migrate/starter.ts';
 import { isBackup, isClutter } from '../../hosts/project/file-names.ts';
 import { readPlumbing } from './plumbing.ts';
-import { readSource, type Starter } from './starters.ts';
+import { readSource, readStarter, type Starter } from './starters.ts';
 import type { SourceFile } from '../../formats/source-location.ts';
 
 const foldersMax = 200;
@@ -28,4 +30,17 @@ export async function readHelpers(folder: string, starter: Starter): Promise<Sou
       if (text !== undefined) helpers.push({ path, text });
     }
   return helpers;
+}
+
+/** Whether such a file keeps its state when a process goes on from one simulated node to the next. */
+export async function helpersKeepState(folder: string, { steps }: Manifest): Promise<boolean> {
+  if (steps !== true) return false;
+  return loaderMissesFiles({
+    async differsIn(language, path) {
+      const text = await readSource(folder, path);
+      return text !== undefined && text !== (await readSource((await readStarter(language)).folder, path));
+    },
+    addedPaths: async (language) =>
+      (await readHelpers(folder, await readStarter(language))).map(({ path }) => path),
+  });
 }

@@ -6,9 +6,9 @@ import { argvOf } from '../../../cluster/node-spec.ts';
 import type { BuiltNode } from '../../../hosts/choose-cluster.ts';
 import { isGradedCopy } from '../../../os/sandbox/sandbox.ts';
 import { messageOf, usage } from '../../../support/lab-error.ts';
+import { helpersKeepState } from '../../sources/helper-files.ts';
 import { prepareGuestProcesses } from './guest-process.ts';
 import type { GuestProgram } from './guest.ts';
-import { keepsHelpers } from './former-loaders.ts';
 import { loadSandboxedGuest } from './sandboxed-guest.ts';
 import { threadScript } from './typescript/thread-script.ts';
 
@@ -54,7 +54,7 @@ export async function loadGuest(node: BuiltGuest['node']): Promise<BuiltGuest | 
   const argv = [usesOwnNode ? process.execPath : executable, ...args];
   const command = { argv, directory, env: spec.env, build: randomUUID() };
   const script = usesOwnNode ? await threadScript(command, manifest) : undefined;
-  const launch = { ...command, script, isSingleUse: await keepsHelpers(directory, manifest) };
+  const launch = { ...command, script, isSingleUse: await helpersKeepState(directory, manifest) };
   if (script === undefined) prepareGuestProcesses(launch, processesAhead);
   return { node: { spec, program, kind }, program: { launch, sources } };
 }
