@@ -35,6 +35,7 @@ export function simulatedSingleNode({ seed, mutant, wrapCluster }: SimulatedNode
     const cluster = referenceCluster({
       ...singleNodeOptions(settings, seed),
       mutant,
+      usesRpc: true,
       checksInvariants: false,
     });
     return Promise.resolve(wrapCluster?.(cluster) ?? cluster);

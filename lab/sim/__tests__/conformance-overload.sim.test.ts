@@ -43,6 +43,7 @@ test.each(seeds([1], 20))(
           voters: nodes.slice(0, voters),
           snapshotEntries,
           conditions,
+          usesRpc: true,
           checksInvariants: false,
           ...settings,
         });

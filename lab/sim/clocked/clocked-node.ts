@@ -124,7 +124,7 @@ export class ClockedNode {
   resume(): boolean {
     if (!this.stalls.isHolding) return false;
     this.stalls.isHolding = false;
-    this.simulated.endStalls();
+    this.simulated.withGoroutines((goroutines) => goroutines.endStalls());
     return true;
   }
 

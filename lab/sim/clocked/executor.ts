@@ -163,7 +163,7 @@ export class ClockedExecutor {
       if (node.resume()) node.stalls.disarm();
       await clock.advance(tickMs);
     }
-    const at = simulated.waitingLine();
+    const at = simulated.withGoroutines((goroutines) => goroutines.waitingLine());
     const seen = `${id} is still starting after ${startMsMax / 1_000} s${at === undefined ? '' : `, at ${nameOf(at)}`}.`;
     this.end({ harm: { kind: 'no-progress', seen, witness: { node: id } } });
   }

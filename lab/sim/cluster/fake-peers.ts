@@ -71,7 +71,7 @@ export class FakePeers implements PeerSimulator, MessageInterceptor {
     const { peerCalls, nodeCalls } = this.#connectionOf(peer);
     for (const call of peerCalls) call.end();
     for (const end of nodeCalls) end();
-    this.#node.peerDisconnected(peer);
+    this.#node.notify({ kind: 'connection', peer, isOpen: false });
   }
 
   take({ to, payload, call, isResponse }: PeerMessage): void {

@@ -12,7 +12,7 @@ export function launchNode(node: SimNode, delayMs: number): Promise<NodeStartErr
   return new Promise((resolve) => {
     let lateness: string | undefined;
     const giveUp = (): void => {
-      const at = node.waitingLine();
+      const at = node.withGoroutines((goroutines) => goroutines.waitingLine());
       const where = at === undefined ? '' : `, and is still at ${nameOf(at)}`;
       lateness = `${id} did not return from Make within ${startMsMax / 1_000} s${where}.`;
       node.findDeadlocks(time.nowNs() - deadlockNs);

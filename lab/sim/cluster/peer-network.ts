@@ -8,6 +8,7 @@ import type { LossReason } from '../world/world-event.ts';
 import { responseTimeoutMs } from './limits.ts';
 import { MessageCapture } from './message-capture.ts';
 import type { NetworkFaults } from './network-faults.ts';
+import type { NodeNotice } from './node-process.ts';
 import type { PeerMessage } from './peer-message.ts';
 import type { ClusterContext, Transport } from './sim-program.ts';
 
@@ -16,8 +17,7 @@ export interface Receiver {
   readonly starts: number;
   readonly isUp: boolean;
   receive(message: PeerMessage): void;
-  peerDisconnected(peer: NodeId): void;
-  peerRestarted(peer: NodeId): void;
+  notify(notice: NodeNotice): void;
 }
 
 /** Gets all messages in place of the links, and decides their delivery. Fake peers do, and so do separate clocks. */
@@ -77,7 +77,7 @@ export class PeerNetwork {
 
   /** Notifies the other nodes that `node` has started. Real peers notice this when it reconnects. */
   connect(node: NodeId): void {
-    if (this.interceptor !== undefined) return;
+    if (!this.#hasConnections || this.interceptor !== undefined) return;
     // A transport may resend requests when it reconnects. They test what the node remembers, before a leader tells it.
     for (const resend of this.#lastRequests.get(node)?.values() ?? []) if (this.#faults.resends()) resend();
     for (const [peer, receiver] of this.#receivers) {
@@ -88,7 +88,8 @@ export class PeerNetwork {
         delayMs: this.#faults.usualMs(node, peer),
         overtakes: false,
         deliver: () => {
-          if (receiver.isUp && receiver.starts === starts) receiver.peerRestarted(node);
+          if (receiver.isUp && receiver.starts === starts)
+            receiver.notify({ kind: 'connection', peer: node, isOpen: true });
         },
       });
     }
@@ -101,7 +102,8 @@ export class PeerNetwork {
       return;
     }
     for (const request of requests) this.#failEarly(request);
-    for (const receiver of this.#receivers.values()) receiver.peerDisconnected(node);
+    for (const receiver of this.#receivers.values())
+      receiver.notify({ kind: 'connection', peer: node, isOpen: false });
   }
 
   #send(message: PeerMessage, receiver: Receiver): boolean {

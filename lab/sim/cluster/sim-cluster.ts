@@ -182,7 +182,7 @@ export class SimCluster<Program extends SimProgram = SimProgram> implements Clus
   quit(id: NodeId): Promise<void> {
     return this.#change(id, (node) => {
       this.#findDeadlocks(node);
-      node.dumpStacks();
+      node.withGoroutines((goroutines) => goroutines.dumpStacks());
       node.end();
     });
   }

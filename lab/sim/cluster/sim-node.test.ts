@@ -27,7 +27,8 @@ async function startCluster(transport: Transport, duplicated = 0) {
           receive(input) {
             hosts.set(id, host);
             if (input.kind === 'start') host.ready();
-            else host.run(() => inputs.push({ ...input, node: id }));
+            else if (input.kind === 'request' || input.kind === 'response')
+              host.run(() => inputs.push({ ...input, node: id }));
           },
         }),
       }),

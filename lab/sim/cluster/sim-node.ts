@@ -1,12 +1,11 @@
 /** A node of a simulated cluster. It runs one process after another, and can be killed, paused and restarted. */
 import type { EndpointRequest } from '../../adapters/endpoint.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import type { SourceLine } from '../../formats/recording/program-run.ts';
 import type { ScheduledEvent } from '../world/event-queue.ts';
 import type { HttpReply } from '../world/sim-endpoint.ts';
 import type { ProcessState } from '../world/world-event.ts';
 import { LimitExceeded } from './limits.ts';
-import type { NodeHost, NodeInput, NodeProcess } from './node-process.ts';
+import type { Goroutines, NodeHost, NodeInput, NodeNotice, NodeProcess } from './node-process.ts';
 import type { Place } from './observations.ts';
 import { PeerCall, type Payload, type PeerMessage } from './peer-message.ts';
 import type { PeerNetwork } from './peer-network.ts';
@@ -57,13 +56,13 @@ export class SimNode implements NodeHandle {
     this.#enter('starting');
     this.#onStarted = onStarted;
     this.machine.disk.repair();
-    this.#process = this.machine.spawn(this.#host(this.#starts));
+    this.#process = this.machine.spawn(this.#host(this.#starts), this.#starts);
     this.#process.receive({ kind: 'start' });
   }
 
   /** Ends the node as SIGTERM does. */
   stop(): void {
-    this.#process?.stop?.();
+    this.notify({ kind: 'signal', signal: 'stop' });
     this.end();
   }
 
@@ -78,7 +77,6 @@ export class SimNode implements NodeHandle {
   /** Ends the process and its open requests. Unlike `end`, this is no event of the run. */
   release(): void {
     const [process, state] = [this.#process, this.#state];
-    if (state !== 'down') this.machine.recorder?.interrupt('stop');
     [this.#state, this.#process, this.#deferred] = ['down', undefined, []];
     this.#cancelTimer();
     process?.end();
@@ -92,17 +90,15 @@ export class SimNode implements NodeHandle {
   /** Does nothing unless the node is up. It may have just crashed. */
   pause(): void {
     if (this.#state !== 'up') return;
-    this.machine.recorder?.interrupt('pause');
     this.#enter('paused');
-    this.#process?.pause?.();
+    this.notify({ kind: 'signal', signal: 'pause' });
     this.context.counts.pauses += 1;
   }
 
   resume(): void {
     if (this.#state !== 'paused') return;
-    this.machine.recorder?.interrupt('resume');
     this.#enter('up');
-    this.#process?.resume?.();
+    this.notify({ kind: 'signal', signal: 'resume' });
     // Each is a separate event, so that its effects complete before the next one runs.
     for (const work of this.#deferred.splice(0)) this.context.time.after(0, work);
   }
@@ -121,45 +117,32 @@ export class SimNode implements NodeHandle {
     this.#process?.receive({ kind: 'client', id, request });
   }
 
-  peerDisconnected(peer: NodeId): void {
-    this.#process?.peerDisconnected?.(peer);
+  notify(notice: NodeNotice): void {
+    this.#process?.receive(notice);
   }
 
-  peerRestarted(peer: NodeId): void {
-    this.#process?.peerRestarted?.(peer);
+  /** Does nothing unless the node's process has goroutines. */
+  withGoroutines<Result>(use: (goroutines: Goroutines) => Result): Result | undefined {
+    const goroutines = this.#process?.goroutines;
+    return goroutines && this.#guard(() => use(goroutines));
   }
 
-  /** Lets the goroutines go on that `holds` has stopped. */
-  endStalls(): void {
-    this.#process?.receive({ kind: 'timer', endsStalls: true });
-  }
-
-  dumpStacks(): void {
-    this.#guard(() => this.#process?.dumpStacks?.());
-  }
-
-  waitingLine(): SourceLine | undefined {
-    return this.#guard(() => this.#process?.waitingLine?.());
-  }
-
+  /** In a paused node, no lock can be released. */
   findDeadlocks(sinceNs: number): void {
-    if (this.#state !== 'paused') this.#guard(() => this.#process?.findDeadlocks?.(sinceNs));
+    if (this.#state !== 'paused') this.withGoroutines((goroutines) => goroutines.findDeadlocks(sinceNs));
   }
 
   #host(incarnation: number): NodeHost {
     return {
-      incarnation,
       run: (work) => this.#run(incarnation, work),
       wakeAt: (atNs) => this.#wakeAt(incarnation, atNs),
       ready: () => {
         this.#enter('up');
         if (incarnation > 1) this.context.counts.restarts += 1;
         this.#onStarted(true);
+        this.#network.connect(this.id);
       },
-      connect: () => this.#network.connect(this.id),
-      isIntercepted: () => this.#network.interceptor !== undefined,
       send: (to, payloads) => this.#send(incarnation, to, payloads),
-      senderOf: (id) => this.#peerRequests.get(id)?.from,
       reply: (id, reply) => {
         const onReply = this.#clientRequests.get(id);
         this.#clientRequests.delete(id);
@@ -229,13 +212,13 @@ export class SimNode implements NodeHandle {
     const { id: node, isUp: wasUp, machine } = this;
     this.end();
     if (machine.disk.isFailing) return;
-    process?.crashed?.();
+    process?.source?.recordCrash();
     if (wasUp) this.context.exited({ code, node, signal: null, output: machine.output.tail });
   }
 
   #exceed(process: NodeProcess | undefined, { kind, message: what }: LimitExceeded): void {
     const { id: node, context } = this;
-    const { at, clause } = process?.locateLimit?.(kind) ?? {};
+    const { at, clause } = process?.source?.locateLimit(kind) ?? {};
     const message = `${node} ${what}${clause === undefined ? '' : `; ${clause}`}.`;
     context.exceeded({ node, atNs: context.time.nowNs(), kind, message, at });
   }

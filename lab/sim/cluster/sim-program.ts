@@ -51,7 +51,7 @@ export interface NodeHandle {
 /** The program that all nodes of one cluster run. The cluster offers the optional methods of `Cluster` that it has. */
 export interface SimProgram extends Pick<Cluster, 'timingSkipped' | 'damage' | 'orderInputs'> {
   readonly transport: Transport;
-  /** Whether the nodes send the RPCs of `docs/reference/rpc.md` over the links. `message` faults need that. */
+  /** Whether the nodes send the RPCs of `docs/reference/rpc.md`. Fake peers and `message` faults need that. */
   readonly usesRpc: boolean;
   /** Seeds the delays of HTTP requests, so another text would change every stored run. */
   readonly endpointLabel: string;
@@ -94,9 +94,8 @@ export interface Machine {
   readonly disk: MachineDisk;
   /** All that the node has printed, and the end of it. `prints` has the lines of a student's own code. */
   readonly output: { readonly log: string; readonly tail: string; readonly prints?: readonly Print[] };
-  /** Set if the node's events are recorded. */
-  readonly recorder?: { interrupt(kind: 'stop' | 'pause' | 'resume'): void } | undefined;
-  spawn(host: NodeHost): NodeProcess;
+  /** @param incarnation 1 for the node's first start */
+  spawn(host: NodeHost, incarnation: number): NodeProcess;
   /**
    * Decides whether a kill waits for a moment at which it interrupts the node, such as a write. If so, calls `kill` at
    * that moment, and returns true.

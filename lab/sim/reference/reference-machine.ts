@@ -41,8 +41,8 @@ export class ReferenceMachine implements Machine {
     return this.node.state === 'up' ? (this.#process?.running ?? null) : null;
   }
 
-  spawn(host: NodeHost): ReferenceProcess {
-    return (this.#process = new ReferenceProcess(host, this, this.#world));
+  spawn(host: NodeHost, incarnation: number): ReferenceProcess {
+    return (this.#process = new ReferenceProcess(host, incarnation, this, this.#world));
   }
 
   /** With probability `killDuringWrite`, the kill happens during or just after the node's next disk write. */

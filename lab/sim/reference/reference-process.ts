@@ -41,6 +41,7 @@ export class ReferenceProcess implements NodeProcess {
   /** Set from the node's recovery to its end. */
   running: RunningNode | undefined;
   readonly #host: NodeHost;
+  readonly #incarnation: number;
   readonly #machine: Resources;
   readonly #world: World;
   readonly #transport: ReferenceTransport;
@@ -51,19 +52,40 @@ export class ReferenceProcess implements NodeProcess {
   /** The clock drift: the node's ticks last this many times their nominal length. */
   #drift = 1;
 
-  constructor(host: NodeHost, machine: Resources, world: World) {
+  constructor(host: NodeHost, incarnation: number, machine: Resources, world: World) {
     this.#host = host;
+    this.#incarnation = incarnation;
     this.#machine = machine;
     this.#world = world;
     this.#transport = new ReferenceTransport(machine.id);
   }
 
   receive(input: NodeInput): void {
-    if (input.kind === 'start') this.#start();
-    else if (input.kind === 'client') this.#serve(input.id, input.request);
-    else if (input.kind !== 'timer')
-      for (const message of this.#transport.decode(input))
-        this.#host.run(() => this.running?.node.receive(input.peer, [message]));
+    switch (input.kind) {
+      case 'request':
+      case 'response':
+        for (const message of this.#transport.decode(input))
+          this.#host.run(() => this.running?.node.receive(input.peer, [message]));
+        break;
+      case 'client':
+        this.#serve(input.id, input.request);
+        break;
+      case 'start':
+        this.#start();
+        break;
+      case 'signal':
+        if (input.signal === 'stop') this.#machine.print(`${this.#machine.id} stops`);
+        else if (input.signal === 'pause') this.#isPaused = true;
+        else this.#resume();
+        break;
+      case 'connection':
+        if (input.isOpen) this.#host.run(() => this.running?.node.peerRestarted(input.peer));
+        else this.#transport.disconnect(input.peer);
+        break;
+      case 'timer':
+        // The process schedules its own ticks, which drift.
+        break;
+    }
   }
 
   end(): void {
@@ -72,26 +94,10 @@ export class ReferenceProcess implements NodeProcess {
     this.running = undefined;
   }
 
-  stop(): void {
-    this.#machine.print(`${this.#machine.id} stops`);
-  }
-
-  pause(): void {
-    this.#isPaused = true;
-  }
-
-  resume(): void {
+  #resume(): void {
     const { time, tickMs } = this.#world;
     this.#isPaused = false;
     this.#tick(Math.max(0, Math.floor((time.nowNs() - this.#lastTickNs) / (tickMs * nsPerMs)) - 1));
-  }
-
-  peerDisconnected(peer: NodeId): void {
-    this.#transport.disconnect(peer);
-  }
-
-  peerRestarted(peer: NodeId): void {
-    this.#host.run(() => this.running?.node.peerRestarted(peer));
   }
 
   #start(): void {
@@ -131,10 +137,10 @@ export class ReferenceProcess implements NodeProcess {
     });
     if (this.#hasEnded) return;
     host.ready();
-    machine.print(`${id} starts, incarnation ${host.incarnation}`);
+    machine.print(`${id} starts, incarnation ${this.#incarnation}`);
     this.#drift = 1 + (randomFraction(random) * 2 - 1) * conditions.drift;
     if (this.#drift !== 1) world.counts.clocksAdrift += 1;
-    const incarnation = host.incarnation * nodes.length + nodes.indexOf(id);
+    const incarnation = this.#incarnation * nodes.length + nodes.indexOf(id);
     const monitor = new NodeMonitor(id, storage.recovered, world);
     const composition = withClockStops({ ...parts, createRaft, rules: world.rules }, incarnation, time);
     const node = new Node({
@@ -153,7 +159,6 @@ export class ReferenceProcess implements NodeProcess {
     });
     this.running = { node, monitor };
     node.begin();
-    host.connect();
     this.#lastTickNs = time.nowNs();
     this.#tickLater();
   }
@@ -173,11 +178,10 @@ export class ReferenceProcess implements NodeProcess {
 
   /** Returns false if the receiver is known to be unreachable. */
   #send(monitor: NodeMonitor, to: NodeId, messages: readonly Message[]): boolean {
-    const usesRpc = this.#world.usesRpc || this.#host.isIntercepted();
     let isSent = true;
     for (const message of messages) {
       if (this.#world.checksInvariants) monitor.onSend({ to, message });
-      const payloads = this.#transport.encode(to, this.#limitEntries(message), usesRpc);
+      const payloads = this.#transport.encode(to, this.#limitEntries(message), this.#world.usesRpc);
       if (this.#world.countsWork) this.#host.run(() => this.#charge(payloads));
       isSent = this.#host.send(to, payloads) && isSent;
     }
@@ -214,7 +218,7 @@ export class ReferenceProcess implements NodeProcess {
     this.#nextTick = time.after(tickMs * this.#drift * nsPerMs, () => this.#tick(0));
   }
 
-  /** A paused node gets no ticks. `resume` starts them again. */
+  /** A paused node gets no ticks. `#resume` starts them again. */
   #tick(missed: number): void {
     if (this.#hasEnded || this.#isPaused) return;
     this.#lastTickNs = this.#world.time.nowNs();

@@ -18,6 +18,7 @@ import { runWithProfile } from './separate-cases.ts';
 import type { Reference, SimulationRequest, Simulator } from './simulator.ts';
 
 const withSeparateClocks = {
+  usesRpc: true,
   countsWork: true,
   // Only harm counts, as for any other node, so nothing watches the node's internal state.
   checksInvariants: false,

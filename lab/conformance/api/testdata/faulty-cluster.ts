@@ -67,11 +67,15 @@ export class FaultyCluster extends SimCluster {
 
   constructor(fault: Fault = {}) {
     const mutant = fault.mutant === undefined ? undefined : mutantNamed(fault.mutant);
-    super((context) => new ReferenceProgram(context, { mutant, checksInvariants: false, isTraced: true }), {
-      ...examinedCluster,
-      seed: 2,
-      conditions: realConditions,
-    });
+    super(
+      (context) =>
+        new ReferenceProgram(context, { mutant, checksInvariants: false, isTraced: true, usesRpc: true }),
+      {
+        ...examinedCluster,
+        seed: 2,
+        conditions: realConditions,
+      },
+    );
     this.#fault = fault;
     this.onEvent((event) => this.#onWorldEvent(event));
   }

@@ -6,7 +6,7 @@ import type { ExceededLimit, SourceLine } from '../../../formats/recording/progr
 import type { Block } from './block-lines.ts';
 import { Frame } from './frames.ts';
 import { GoInstance } from './go-instance.ts';
-import type { NodeInput, NodeProcess } from '../../../sim/cluster/node-process.ts';
+import type { Goroutines, NodeEvent, NodeProcess, SourceLocator } from '../../../sim/cluster/node-process.ts';
 import { clusterToken } from '../../../sim/cluster/sim-program.ts';
 import type { ProgramHost } from '../machine/program-machine.ts';
 import { ProgramExit } from '../../../sim/cluster/program-exit.ts';
@@ -25,7 +25,11 @@ const garbage = { perStep: 3_000, perByte: 8, collectedAt: 12 * 2 ** 20 };
 /** Go exits with this code after a panic. */
 const crashCode = 2;
 
-export class GoIncarnation implements NodeProcess {
+type InputFrame = readonly [kind: number, id?: number, data?: Uint8Array | undefined];
+
+export class GoIncarnation implements NodeProcess<NodeEvent>, SourceLocator, Goroutines {
+  readonly source: SourceLocator = this;
+  readonly goroutines: Goroutines = this;
   readonly #program: GoProgram;
   readonly #host: ProgramHost;
   readonly #instance: GoInstance;
@@ -75,15 +79,15 @@ export class GoIncarnation implements NodeProcess {
     });
   }
 
-  receive(input: NodeInput): void {
-    this.#host.run(() => {
-      this.#step(input);
-      this.#host.wakeAt(this.#instance.wakeNs);
-    });
+  receive(input: NodeEvent): void {
+    this.#host.run(() => this.#step(input, frameOf(input)));
   }
 
-  #step(input: NodeInput): void {
-    const [kind, id, data] = frameOf(input);
+  endStalls(): void {
+    this.#step({ kind: 'timer' }, [Frame.resume]);
+  }
+
+  #step(input: NodeEvent, [kind, id, data]: InputFrame): void {
     this.#recorder?.begin(input);
     this.#run(() => {
       let blocks: Block[];
@@ -100,6 +104,7 @@ export class GoIncarnation implements NodeProcess {
       this.#garbage = 0;
       this.#instance.call('collect');
     });
+    this.#host.wakeAt(this.#instance.wakeNs);
   }
 
   dumpStacks(): void {
@@ -125,7 +130,7 @@ export class GoIncarnation implements NodeProcess {
     return at === undefined ? { at } : { at, clause: `it was busy at ${nameOf(at)}` };
   }
 
-  crashed(): void {
+  recordCrash(): void {
     if (this.#hang !== undefined) this.#observer.hung(this.#hang.message, this.#hang.at);
     else this.#observer.crashed(this.#host.output.fatal, this.#host.output.tail);
     const crash = this.#host.context.observed.crashes.at(-1);
@@ -197,12 +202,11 @@ export class GoIncarnation implements NodeProcess {
   }
 }
 
-function frameOf(input: NodeInput): [kind: number, id?: number, data?: Uint8Array | undefined] {
+function frameOf(input: NodeEvent): InputFrame {
   switch (input.kind) {
     case 'start':
-      return [Frame.none];
     case 'timer':
-      return [input.endsStalls === true ? Frame.resume : Frame.none];
+      return [Frame.none];
     case 'request':
       return [Frame.peerRequest, input.id, input.payload.line?.bytes];
     case 'response':

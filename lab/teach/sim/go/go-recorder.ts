@@ -4,7 +4,7 @@ import type { Fields, Input, SourceLine, Value } from '../../../formats/recordin
 import type { SourceMap } from '../../../formats/recording/source-map.ts';
 import { parseJson } from '../../../support/parse-json.ts';
 import { clientEvent } from '../guest/protocol.ts';
-import type { NodeInput } from '../../../sim/cluster/node-process.ts';
+import type { NodeEvent } from '../../../sim/cluster/node-process.ts';
 import type { Crash } from '../../../formats/recording/program-run.ts';
 import type { IncarnationRecorder } from '../machine/recorder.ts';
 import { linesOf, type Block } from './block-lines.ts';
@@ -38,7 +38,7 @@ export class GoRecorder {
     this.#program = program;
   }
 
-  begin(input: NodeInput): void {
+  begin(input: NodeEvent): void {
     this.#recorder.begin(this.#inputOf(input));
   }
 
@@ -78,7 +78,7 @@ export class GoRecorder {
     });
   }
 
-  #inputOf(input: NodeInput): Input {
+  #inputOf(input: NodeEvent): Input {
     if (input.kind === 'start') return input;
     if (input.kind === 'client') {
       const asked = clientEvent(input.request);

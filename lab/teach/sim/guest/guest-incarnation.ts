@@ -14,7 +14,7 @@ import { nsPerMs } from '../../../sim/world/virtual-time.ts';
 import type { SourceLine } from '../../../formats/recording/program-run.ts';
 import { GuestObserver } from './guest-observer.ts';
 import { GuestRecorder, type PeerRequest } from './guest-recorder.ts';
-import type { NodeInput, NodeProcess } from '../../../sim/cluster/node-process.ts';
+import type { NodeEvent, NodeProcess, SourceLocator } from '../../../sim/cluster/node-process.ts';
 import type { ProgramHost } from '../machine/program-machine.ts';
 import { reportCrash } from '../../../support/crash-watch.ts';
 import { ProgramExit } from '../../../sim/cluster/program-exit.ts';
@@ -44,7 +44,8 @@ interface GuestOptions {
   readonly inspects: boolean;
 }
 
-export class GuestIncarnation implements NodeProcess {
+export class GuestIncarnation implements NodeProcess<NodeEvent>, SourceLocator {
+  readonly source: SourceLocator = this;
   readonly #program: GuestProgram;
   readonly #host: ProgramHost;
   readonly #guest: Guest;
@@ -94,7 +95,7 @@ export class GuestIncarnation implements NodeProcess {
     this.#backlog = new Backlog(this.#guest, (factor * tickNs) / nsPerMs);
   }
 
-  receive(input: NodeInput): void {
+  receive(input: NodeEvent): void {
     this.#host.run(() => {
       try {
         this.#host.wakeAt(this.#step(input));
@@ -105,7 +106,7 @@ export class GuestIncarnation implements NodeProcess {
   }
 
   /** Returns when the guest needs its next timer. */
-  #step(input: NodeInput): number {
+  #step(input: NodeEvent): number {
     const nowNs = this.#host.context.time.nowNs();
     if (input.kind === 'start') this.#handle({ event: this.#start });
     const isTimer = input.kind === 'start' || input.kind === 'timer';
@@ -128,7 +129,7 @@ export class GuestIncarnation implements NodeProcess {
     return { at: this.#lastLine };
   }
 
-  crashed(): void {
+  recordCrash(): void {
     const { id: node, output, context } = this.#host;
     const { message = output.tail.trimEnd().split('\n').at(-1) ?? '', ownFrame: frame } =
       findException(output.tail, 'last') ?? {};
@@ -158,7 +159,7 @@ export class GuestIncarnation implements NodeProcess {
     this.#events.add({ event: { event: 'tick' } }, 'tick');
   }
 
-  #queueMessage(input: Extract<NodeInput, { kind: 'request' | 'response' }>): void {
+  #queueMessage(input: Extract<NodeEvent, { kind: 'request' | 'response' }>): void {
     const { kind, peer, payload } = input;
     if (payload?.line === undefined) return;
     let message = payload.line.fields;
