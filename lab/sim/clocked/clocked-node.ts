@@ -2,11 +2,9 @@
 import type { EndpointRequest, EndpointResponse } from '../../adapters/endpoint.ts';
 import { statusSchema, type NodeId, type Status } from '../../formats/history/history.ts';
 import { parseJson } from '../../support/parse-json.ts';
-import type { SimNode } from '../cluster/sim-node.ts';
-import { clusterToken } from '../cluster/sim-program.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
+import type { SteppedClock, SteppedNode } from './clocked-cluster.ts';
 import type { RecordedWrite } from './harm.ts';
-import type { NodeClock } from './node-clock.ts';
 import { Stalls } from './stalls.ts';
 
 /**
@@ -14,7 +12,6 @@ import { Stalls } from './stalls.ts';
  * timers.
  */
 const refreshMsMax = 30;
-const headers = { 'content-type': 'application/json', authorization: `Bearer ${clusterToken}` };
 
 export interface ClockedWrite extends RecordedWrite {
   readonly node: ClockedNode;
@@ -24,25 +21,27 @@ export interface ClockedWrite extends RecordedWrite {
 
 export class ClockedNode {
   readonly id: NodeId;
-  readonly simulated: SimNode;
-  readonly clock: NodeClock;
+  readonly process: SteppedNode;
+  readonly clock: SteppedClock;
   readonly stalls = new Stalls();
+  readonly #headers: Readonly<Record<string, string>>;
   readonly #onStatus: (status: Status) => void;
   /** The latest response to `poll`. */
   #status: Status | undefined;
   #polledNs: number | undefined;
   readonly #acknowledged: ClockedWrite[] = [];
 
-  constructor(simulated: SimNode, clock: NodeClock, onStatus: (status: Status) => void) {
-    this.id = simulated.id;
-    this.simulated = simulated;
-    this.clock = clock;
+  constructor(process: SteppedNode, token: string, onStatus: (status: Status) => void) {
+    this.id = process.id;
+    this.process = process;
+    this.clock = process.clock;
+    this.#headers = { 'content-type': 'application/json', authorization: `Bearer ${token}` };
     this.#onStatus = onStatus;
-    simulated.holds = (place) => this.stalls.holds(place);
+    process.goroutines?.holdWhere((place) => this.stalls.holds(place));
   }
 
   get isUp(): boolean {
-    return this.simulated.isUp;
+    return this.process.state === 'up';
   }
 
   get status(): Status | undefined {
@@ -71,7 +70,7 @@ export class ClockedNode {
     this.#polledNs = this.clock.nowNs();
     const acknowledged = this.#acknowledged.splice(0);
     this.stalls.isSuspended = true;
-    await this.#request({ method: 'GET', path: '/status' }, (response) => {
+    await this.request({ method: 'GET', path: '/status' }, (response) => {
       this.#polledNs = undefined;
       this.#status = statusSchema.safeParse(parseJson(response?.body ?? '')).data;
       if (this.#status === undefined) return;
@@ -94,55 +93,55 @@ export class ClockedNode {
   }: Pick<ClockedWrite, 'key' | 'value' | 'replaces'>): Promise<ClockedWrite> {
     const write: ClockedWrite = { key, value, replaces, node: this, outcome: 'open' };
     const body = JSON.stringify({ value });
-    await this.#request({ method: 'PUT', path: `/registers/${key}`, headers, body }, (response) => {
-      if (response?.status === 200) write.outcome = 'acknowledged';
-      else write.outcome = response?.status === 503 ? 'rejected' : 'unknown';
-      if (write.outcome === 'acknowledged') this.#acknowledged.push(write);
-    });
+    await this.request(
+      { method: 'PUT', path: `/registers/${key}`, headers: this.#headers, body },
+      (response) => {
+        if (response?.status === 200) write.outcome = 'acknowledged';
+        else write.outcome = response?.status === 503 ? 'rejected' : 'unknown';
+        if (write.outcome === 'acknowledged') this.#acknowledged.push(write);
+      },
+    );
     return write;
   }
 
   /** Calls `onRead` only if the read succeeds. */
   async read(key: string, onRead: (value: unknown) => void): Promise<void> {
-    await this.#request({ method: 'GET', path: `/registers/${key}` }, (response) => {
+    await this.request({ method: 'GET', path: `/registers/${key}` }, (response) => {
       const { value }: { value?: unknown } = parseJson(response?.body ?? '') ?? {};
       if (response?.status === 200) onRead(value);
     });
   }
 
   async requestSnapshot(): Promise<void> {
-    await this.#request({ method: 'POST', path: '/snapshot', headers }, () => undefined);
+    await this.request({ method: 'POST', path: '/snapshot', headers: this.#headers }, () => undefined);
   }
 
   /** The lab's service stops reading `applyCh`. */
   async stallService(): Promise<void> {
     this.stalls.isHolding = true;
-    await this.#request({ method: 'POST', path: '/stall', headers }, () => undefined);
+    await this.request({ method: 'POST', path: '/stall', headers: this.#headers }, () => undefined);
   }
 
   /** Returns whether a goroutine may have been held. */
   resume(): boolean {
     if (!this.stalls.isHolding) return false;
     this.stalls.isHolding = false;
-    this.simulated.withGoroutines((goroutines) => goroutines.endStalls());
+    this.process.goroutines?.resume();
     return true;
   }
 
   kill(): void {
     this.stalls.isHolding = false;
-    this.simulated.end();
+    this.process.kill();
     this.#status = undefined;
   }
 
-  async #request(
+  async request(
     request: Omit<EndpointRequest, 'timeoutMs'>,
     onResponse: (response?: EndpointResponse) => void,
   ): Promise<void> {
-    if (!this.isUp) onResponse();
-    else
-      this.simulated.serve({ ...request, timeoutMs: Infinity }, (reply) =>
-        onResponse(reply === 'closed' ? undefined : reply),
-      );
+    if (this.isUp) this.process.serve(request, onResponse);
+    else onResponse();
     await this.clock.drain();
   }
 }

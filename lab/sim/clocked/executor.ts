@@ -1,46 +1,31 @@
 /**
- * Advances a simulated cluster in which each node has its own clock, and decides the delivery of its messages. It watches
- * the nodes' public interface, and ends at the first harm.
+ * Advances a cluster in which each node has its own clock, and decides the delivery of its messages. It watches the
+ * nodes' public interface, and ends at the first harm.
  */
-import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import { unsupportedDesignIn } from '../../cluster/unsupported-design.ts';
-import type { NodeId, Status } from '../../formats/history/history.ts';
-import { neverCompacts } from '../../formats/plan/generate/plan-shape.ts';
-import { numberedNodes } from '../../formats/plan/plan.ts';
-import { clockedTimes, type Scenario } from '../../scenario/scenario.ts';
-import { startMsMax } from '../cluster/limits.ts';
-import type { PeerMessage } from '../cluster/peer-message.ts';
-import { SimCluster } from '../cluster/sim-cluster.ts';
-import type { CreateProgram } from '../cluster/sim-program.ts';
 import { nameOf } from '../../explain/marks/source-lines.ts';
-import { reliableConditions } from '../world/reliable-conditions.ts';
-import { PendingMessages } from './pending-messages.ts';
+import type { NodeId, Status } from '../../formats/history/history.ts';
+import { numberedNodes } from '../../formats/plan/plan.ts';
+import type { AppliedState } from '../../formats/recording/program-run.ts';
+import type { Scenario } from '../../scenario/scenario.ts';
+import { startMsMax } from '../world/timeouts.ts';
+import { clerksId } from './clerks/clerk-call.ts';
+import { Clerks } from './clerks/clerks.ts';
+import type { ClockedCluster, OpaqueCall, OpaqueMessage } from './clocked-cluster.ts';
 import { ClockedNode, type ClockedWrite } from './clocked-node.ts';
 import { crashHarm, SafetyMonitor, type EarlyEnd } from './harm.ts';
-import { NodeClock } from './node-clock.ts';
-import { Clerks } from './clerks/clerks.ts';
-import { clerksId } from './clerks/clerk-call.ts';
+import { PendingMessages } from './pending-messages.ts';
 
 /**
  * The clocks advance in steps of this length, and a round trip takes one step. So several fit between two
  * heartbeats.
  */
 export const tickMs = 10;
-/** The clocks start up to this far apart, because many solutions seed their random numbers with the time. */
-const offsetNsMax = 5e6;
-
-export interface ClockedOptions {
-  readonly recordsStacks?: boolean;
-  /** Multiplies the limits for progress. Below 1, a lack of progress proves nothing. */
-  readonly timeoutFactor?: number;
-  /** Ends the run before its next line. Its result then proves nothing. */
-  readonly signal?: AbortSignal;
-}
 
 export class ClockedExecutor {
   readonly seed: number;
   readonly timeoutFactor: number;
-  readonly cluster: SimCluster;
+  readonly cluster: ClockedCluster;
   readonly nodes: readonly ClockedNode[];
   /** Set if the nodes are a key-value service. */
   readonly clerks: Clerks | undefined;
@@ -57,43 +42,23 @@ export class ClockedExecutor {
   /** The highest term in which a node was seen to lead. */
   ledTerm = 0;
   readonly #monitor = new SafetyMonitor();
+  /** The states that the monitor has yet to see, in the order in which the nodes reported them. */
+  readonly #applied: AppliedState[] = [];
   #ending: EarlyEnd | undefined;
 
-  constructor(
-    createProgram: CreateProgram,
-    scenario: Scenario,
-    { recordsStacks, timeoutFactor = 1 }: ClockedOptions,
-  ) {
-    const { nodes, seed = 1, compactEvery } = scenario;
-    this.seed = seed;
+  /** @param timeoutFactor see `ClockedOptions` */
+  constructor(cluster: ClockedCluster, scenario: Scenario, timeoutFactor = 1) {
+    this.seed = scenario.seed ?? 1;
     this.timeoutFactor = timeoutFactor;
-    const ids = numberedNodes(nodes);
-    const random = seededRandom(forkSeed(seed, 'clocks'));
-    const clocks = new Map<NodeId, NodeClock>();
-    const clockOf = (id: NodeId): NodeClock => {
-      const clock = clocks.get(id) ?? new NodeClock(random.int(0, offsetNsMax));
-      clocks.set(id, clock);
-      return clock;
-    };
-    this.cluster = new SimCluster(createProgram, {
-      ...clockedTimes,
-      seed,
-      recordsStacks,
-      nodes: ids,
-      voters: ids,
-      snapshotEntries: compactEvery ?? neverCompacts,
-      conditions: reliableConditions,
-      clocks: { clockOf, nowNs: () => Math.max(...this.nodes.map(({ clock }) => clock.nowNs())) },
-    });
+    this.cluster = cluster;
     const clocked = (id: NodeId): ClockedNode =>
-      new ClockedNode(this.cluster.node(id), clockOf(id), (status) => this.#seeStatus(id, status));
-    const { api } = this.cluster.program;
-    this.nodes = ids.map(clocked);
-    this.clerks = api && new Clerks(clocked(clerksId), api, scenario, this.isolated);
-    this.cluster.network.interceptor = {
-      take: (message) => this.#take(message),
-      abandon: ({ from, call }) => call && this.#messagesOf(from).endHandler(call),
-    };
+      new ClockedNode(cluster.node(id), cluster.token, (status) => this.#seeStatus(id, status));
+    this.nodes = numberedNodes(scenario.nodes).map(clocked);
+    this.clerks = cluster.api && new Clerks(clocked(clerksId), cluster.api, scenario, this.isolated);
+    cluster.intercept({
+      sent: (message) => this.#take(message),
+      abandoned: (call) => this.#endHandler(call),
+    });
   }
 
   /** The nodes, and the process of the clerks. */
@@ -120,16 +85,14 @@ export class ClockedExecutor {
 
   /** Returns why the run must end, after all that the nodes have done so far. */
   ending(): EarlyEnd | undefined {
-    const { observed, limit } = this.cluster;
-    const { states, crashes } = observed;
-    for (const state of states.splice(0)) {
+    const { crash, limit } = this.cluster;
+    for (const state of this.#applied.splice(0).concat(this.cluster.takeApplied())) {
       const harm = this.#monitor.seeState(state);
       this.#ending ??= harm && { harm };
     }
     this.#ending ??= this.clerks?.history.judge();
-    const [crash] = crashes;
     if (crash !== undefined && this.#ending === undefined) {
-      const design = unsupportedDesignIn(this.node(crash.node).simulated.machine.output.tail);
+      const design = unsupportedDesignIn(this.node(crash.node).process.output.tail);
       this.#ending = design
         ? { unsupported: { reason: design.message, remedy: design.remedy } }
         : { harm: crashHarm(crash) };
@@ -154,16 +117,16 @@ export class ClockedExecutor {
   }
 
   async start(node: ClockedNode): Promise<void> {
-    const { id, simulated, clock } = node;
+    const { id, process, clock } = node;
     if (this.ending() !== undefined) return;
-    simulated.start();
+    process.start();
     for (const _ of this.ticks(startMsMax)) {
-      if (simulated.state !== 'starting') return;
+      if (process.state !== 'starting') return;
       // The start may be waiting for a goroutine that is held.
       if (node.resume()) node.stalls.disarm();
       await clock.advance(tickMs);
     }
-    const at = simulated.withGoroutines((goroutines) => goroutines.waitingLine());
+    const at = process.goroutines?.waitingLine();
     const seen = `${id} is still starting after ${startMsMax / 1_000} s${at === undefined ? '' : `, at ${nameOf(at)}`}.`;
     this.end({ harm: { kind: 'no-progress', seen, witness: { node: id } } });
   }
@@ -190,23 +153,25 @@ export class ClockedExecutor {
     return write;
   }
 
-  [Symbol.dispose](): void {
-    for (const { simulated } of this.processes) simulated.end();
-  }
-
-  #take(message: PeerMessage): void {
-    const { from, to, call, payload, isResponse } = message;
+  #take(message: OpaqueMessage): void {
+    const { from, to, call, isResponse, fromClerk } = message;
     if (isResponse && call !== undefined) {
-      this.#messagesOf(to).endHandler(call, message);
+      this.#endHandler(call, message);
       return;
     }
-    const clerk = from === clerksId ? Number(payload.line?.fields.clerk ?? 0) : 0;
-    this.#messagesOf(from).addRequest({ caller: this.node(from), callee: this.node(to), clerk, message });
+    const { messages } = (fromClerk && this.clerks) ?? this;
+    messages.addRequest({
+      caller: this.node(from),
+      callee: this.node(to),
+      clerk: fromClerk?.clerk ?? 0,
+      message,
+    });
   }
 
-  /** Returns where the messages of a caller's calls wait. */
-  #messagesOf(caller: NodeId): PendingMessages {
-    return ((caller === clerksId ? this.clerks : undefined) ?? this).messages;
+  /** The call is either a node's or a clerk's. */
+  #endHandler(call: OpaqueCall, response?: OpaqueMessage): void {
+    this.messages.endHandler(call, response);
+    this.clerks?.messages.endHandler(call, response);
   }
 
   #seeStatus(node: NodeId, status: Status): void {
@@ -215,7 +180,13 @@ export class ClockedExecutor {
     this.hasCompacted ||=
       this.clerks === undefined ? snapshotIndex > 0 : status.features.includes('snapshot');
     if (index > 0 && hash !== undefined)
-      this.cluster.observed.states.push({ node, atNs: this.node(node).clock.nowNs(), index, hash, key: '' });
+      this.#applied.push(...this.cluster.takeApplied(), {
+        node,
+        atNs: this.node(node).clock.nowNs(),
+        index,
+        hash,
+        key: '',
+      });
     if (role === 'leader') this.ledTerm = Math.max(this.ledTerm, term);
     const harm = role === 'leader' ? this.#monitor.seeLeader(node, term) : undefined;
     if (harm !== undefined) this.end({ harm });

@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import type { Status } from '../../formats/history/history.ts';
 import { scenarioFrom } from '../../scenario/parse-scenario.ts';
 import { ClockedExecutor } from './executor.ts';
+import { separateClocksCluster } from '../cluster/separate-clocks.ts';
 import type { CreateProgram } from '../cluster/sim-program.ts';
 import { SimDisk } from '../reference/sim-disk.ts';
 import { demand } from './healed.ts';
@@ -42,7 +43,8 @@ test.each<[string, number, StatusAt]>([
   ['campaigns for ever', 60, (at) => ({ term: at })],
 ])('a node that %s has stalled after %d virtual seconds', async (_, seconds, statusAt) => {
   const scenario = scenarioFrom({ clocks: 'separate', nodes: 1 }, ['converge']);
-  using executor = new ClockedExecutor(reporting(statusAt), scenario, {});
+  using cluster = separateClocksCluster(reporting(statusAt), scenario);
+  const executor = new ClockedExecutor(cluster, scenario);
   await executor.start(executor.node('n1'));
   for (const key of ['a', 'b', 'c']) await executor.write(executor.node('n1'), { key });
   let waitedMs = 0;

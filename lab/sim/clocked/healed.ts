@@ -76,7 +76,8 @@ export function reportStall(executor: ClockedExecutor, seen: string, stuck?: Clo
   const [slowest] = connected.toSorted((a, b) => a.applied - b.applied || Number(b.leads) - Number(a.leads));
   const witness = stuck ?? slowest;
   executor.end({ harm: { kind: 'no-progress', seen, ...(witness && { witness: { node: witness.id } }) } });
-  for (const { simulated, clock } of running) simulated.findDeadlocks(clock.nowNs() - deadlockMs * nsPerMs);
+  for (const { process, clock } of running)
+    process.goroutines?.findDeadlocks(clock.nowNs() - deadlockMs * nsPerMs);
 }
 
 /** Gives the nodes' statuses to the timer that also judges the runs on one clock. */

@@ -75,7 +75,10 @@ export class LineRunner {
       case 'release':
         return this.#release();
       case 'stall':
-        return executor.cluster.program.hasGoroutines === true && this.#stall(nodes, action);
+        return (
+          executor.nodes.every(({ process }) => process.goroutines !== undefined) &&
+          this.#stall(nodes, action)
+        );
       case 'resume':
         for (const node of nodes) if (node.resume()) await node.refresh();
         return true;
@@ -119,7 +122,7 @@ export class LineRunner {
       case 'converge':
         if (clerks !== undefined) return serveClerks(executor, clerks);
         if (!(await converge(executor))) return false;
-        if (executor.cluster.program.reportsCommands !== true) await readBack(executor);
+        if (!executor.cluster.reportsCommands) await readBack(executor);
         return true;
       default:
         throw new TypeError(`${action.kind} needs one clock`);
@@ -150,7 +153,7 @@ export class LineRunner {
       await node.clock.advance(reactionMs);
     } else if (fault.kind === 'partition') this.#executor.isolated.add(node);
     else this.#executor.kill(node);
-    if (fault.kind === 'power-cut') node.simulated.machine.disk.crash(true);
+    if (fault.kind === 'power-cut') node.process.cutPower();
     return true;
   }
 

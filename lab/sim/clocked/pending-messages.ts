@@ -1,26 +1,19 @@
 /**
- * The messages that wait until a scenario decides their delivery. Only a clerk's number is read from them. As in MIT's
- * network, nothing is duplicated, and a call between nodes never fails while its request can still arrive.
+ * The messages that wait until a scenario decides their delivery. As in MIT's network, nothing is duplicated, and a call
+ * between nodes never fails while its request can still arrive.
  */
-import { responseTimeoutMs } from '../cluster/limits.ts';
-import type { PeerCall, PeerMessage } from '../cluster/peer-message.ts';
-import type { ScheduledEvent } from '../world/event-queue.ts';
-import { nsPerMs } from '../world/virtual-time.ts';
+import { responseTimeoutMs } from '../world/timeouts.ts';
+import type { OpaqueCall, OpaqueMessage } from './clocked-cluster.ts';
 import type { ClockedNode } from './clocked-node.ts';
 
-/**
- * A call whose request or response is lost fails after this time on the caller's clock. It exceeds a round trip,
- * but not a heartbeat interval, so a caller that waits can send its next heartbeat.
- */
-const failsAfterMs = 30;
-
 export interface ClockedMessage {
+  /** A one-way message counts as a request, and its sender as the caller. */
   readonly what: 'requests' | 'responses';
   readonly caller: ClockedNode;
   readonly callee: ClockedNode;
   /** The number of the clerk that made the call, or 0. */
   readonly clerk: number;
-  readonly message: PeerMessage;
+  readonly message: OpaqueMessage;
 }
 
 /** A message that waits stays open. */
@@ -41,7 +34,7 @@ export class PendingMessages {
   /** The requests whose handlers have not returned. */
   readonly #handled = new Set<ClockedMessage>();
   /** The same, and those whose calls have failed meanwhile. */
-  readonly #unanswered = new Map<PeerCall, { request: ClockedMessage; timeout: ScheduledEvent }>();
+  readonly #unanswered = new Map<OpaqueCall, { request: ClockedMessage; cancelTimeout: () => void }>();
   readonly #requestsAt = new Map<ClockedNode | undefined, number>();
 
   readonly #rules: Rules;
@@ -69,13 +62,14 @@ export class PendingMessages {
   }
 
   /** Takes note that the handler of a call has returned, with a response or without. */
-  endHandler(call: PeerCall, response?: PeerMessage): void {
-    const { request, timeout } = this.#unanswered.get(call) ?? {};
-    if (request === undefined || timeout === undefined) return;
+  endHandler(call: OpaqueCall, response?: OpaqueMessage): void {
+    const handler = this.#unanswered.get(call);
+    if (handler === undefined) return;
+    const { request } = handler;
     this.#unanswered.delete(call);
     this.#handled.delete(request);
-    timeout.run = null;
-    if (response === undefined) fail(request);
+    handler.cancelTimeout();
+    if (response === undefined) request.message.drop();
     else this.#sent.push({ ...request, what: 'responses', message: response });
   }
 
@@ -87,7 +81,7 @@ export class PendingMessages {
   }
 
   drop(isLost: (message: ClockedMessage) => boolean): void {
-    for (const message of this.#take(isLost)) fail(message);
+    for (const { message } of this.#take(isLost)) message.drop();
   }
 
   /** Fails open calls, as a partition does. A held request still arrives, like one whose handler starts late. */
@@ -116,11 +110,11 @@ export class PendingMessages {
     if (delivery === 'wait') this.#sent.push(pending);
     else if (delivery === 'hold') this.#held.push(pending);
     else if (delivery === 'drop' || this.#rules.isCut(pending) || (what === 'requests' && !callee.isUp))
-      fail(pending);
+      message.drop();
     else if (what === 'requests') this.#handle(pending);
     else {
       this.responses += 1;
-      message.call?.end(message.payload);
+      message.deliver();
     }
     await (what === 'requests' ? callee : caller).clock.drain();
   }
@@ -129,21 +123,17 @@ export class PendingMessages {
     const { callee, message } = request;
     this.#requestsAt.set(callee, this.requestsAt(callee) + 1);
     if (message.call !== undefined) this.#awaitHandler(request, message.call);
-    callee.simulated.receive(message);
+    message.deliver();
   }
 
-  #awaitHandler(request: ClockedMessage, call: PeerCall): void {
+  #awaitHandler(request: ClockedMessage, call: OpaqueCall): void {
     this.#handled.add(request);
-    const startTimer = (): ScheduledEvent =>
-      request.caller.clock.after(responseTimeoutMs * nsPerMs, () => {
+    const startTimer = (): (() => void) =>
+      request.caller.clock.setTimer(responseTimeoutMs, () => {
         if (this.#rules.timesOut(request)) this.disconnect((each) => each === request);
-        else handler.timeout = startTimer();
+        else handler.cancelTimeout = startTimer();
       });
-    const handler = { request, timeout: startTimer() };
+    const handler = { request, cancelTimeout: startTimer() };
     this.#unanswered.set(call, handler);
   }
-}
-
-function fail({ caller, message }: ClockedMessage): void {
-  caller.clock.after(failsAfterMs * nsPerMs, () => message.call?.end());
 }

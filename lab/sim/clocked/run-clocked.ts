@@ -1,16 +1,22 @@
-/** Runs a scenario with separate clocks. The result depends only on the program and the scenario. */
+/** Runs a scenario with separate clocks. */
 import type { NodeId } from '../../formats/history/history.ts';
 import type { ScenarioLine, Scenario } from '../../scenario/scenario.ts';
 import { topicOf, hasSnapshots } from '../../scenario/topics.ts';
 import type { SourceTrace } from '../../formats/recording/program-run.ts';
 import { nextTurn } from '../world/virtual-time.ts';
-import { ClockedExecutor, type ClockedOptions } from './executor.ts';
-import type { CreateProgram } from '../cluster/sim-program.ts';
+import type { ClockedCluster, Place } from './clocked-cluster.ts';
+import { ClockedExecutor } from './executor.ts';
 import { LineRunner } from './line-runner.ts';
 import type { EarlyEnd } from './harm.ts';
 import type { ClerkCall } from './clerks/clerk-call.ts';
 import { usage } from '../../support/lab-error.ts';
-import type { Place } from '../cluster/observations.ts';
+
+export interface ClockedOptions {
+  /** Multiplies the limits for progress. Below 1, a lack of progress proves nothing. */
+  readonly timeoutFactor?: number;
+  /** Ends the run before its next line. Its result then proves nothing. */
+  readonly signal?: AbortSignal;
+}
 
 export interface PerformedAction {
   readonly action: ScenarioLine;
@@ -55,12 +61,12 @@ export interface ClockedRun extends EarlyEnd {
 
 /** A line that does not succeed ends nothing, because harm counts in whichever state it shows. */
 export async function runClocked(
-  createProgram: CreateProgram,
+  cluster: ClockedCluster,
   scenario: Scenario,
   options: ClockedOptions = {},
 ): Promise<ClockedRun> {
-  using executor = new ClockedExecutor(createProgram, scenario, options);
-  const { cluster, nodes, processes, writes, clerks } = executor;
+  const executor = new ClockedExecutor(cluster, scenario, options.timeoutFactor);
+  const { nodes, processes, writes, clerks } = executor;
   if ((scenario.clerks === undefined) !== (clerks === undefined))
     throw usage(
       clerks === undefined
@@ -75,7 +81,7 @@ export async function runClocked(
     if (options.signal !== undefined) await nextTurn();
     if (executor.ending() !== undefined || options.signal?.aborted === true) break;
     const [written, open] = [writes.length, writes.filter(({ outcome }) => outcome === 'open')];
-    const eventsBefore = cluster.observed.events.length;
+    const eventsBefore = cluster.trace.events.length;
     const { hasSucceeded, ...targets } = await runner.run(action);
     performed.push({
       action,
@@ -107,8 +113,8 @@ export async function runClocked(
     features: executor.features,
     hasCompacted: executor.hasCompacted,
     work: cluster.work,
-    trace: cluster.observed,
-    logs: () => new Map(processes.map(({ id, simulated }) => [id, simulated.machine.output.log])),
+    trace: cluster.trace,
+    logs: () => new Map(processes.map(({ id, process }) => [id, process.output.log])),
   };
 }
 

@@ -1,6 +1,6 @@
 /** Decides which goroutines of one node the lines `stall` hold. */
 import type { ActionOf } from '../../scenario/actions/action.ts';
-import type { Place } from '../cluster/observations.ts';
+import type { Place } from './clocked-cluster.ts';
 
 export class Stalls {
   /** Set while the lab itself asks for the node's state. */

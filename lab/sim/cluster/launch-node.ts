@@ -1,8 +1,9 @@
 /** Starts a process on the cluster's one clock, and gives it the time that the node contract allows. */
 import { NodeStartError } from '../../cluster/cluster.ts';
 import { nameOf } from '../../explain/marks/source-lines.ts';
+import { startMsMax } from '../world/timeouts.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
-import { deadlockNs, startMsMax } from './limits.ts';
+import { deadlockNs } from './limits.ts';
 import type { SimNode } from './sim-node.ts';
 
 /** Resolves when the node is ready, or with the reason why it never will be. */

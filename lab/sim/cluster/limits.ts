@@ -106,9 +106,5 @@ function describe({ initial, perSecond }: UsageLimits['work'], unit: string): st
   return `${count(initial)} ${unit} plus ${count(perSecond)} per virtual second`;
 }
 
-/** `Call` returns false after this long without a response, as it does over TCP. */
-export const responseTimeoutMs = 2_200;
-/** The node contract gives a node this long to start. */
-export const startMsMax = 10_000;
 /** A lock counts as deadlocked if it has been held this long without faults. A lost RPC takes less than half. */
 export const deadlockNs = 5e9;

@@ -10,8 +10,7 @@ import type {
   Stall,
   WaitingGoroutine,
 } from '../../formats/recording/program-run.ts';
-import type { RecordedEvent, SourceLine } from '../../formats/recording/recording.ts';
-import type { ActionOf } from '../../scenario/actions/action.ts';
+import type { RecordedEvent } from '../../formats/recording/recording.ts';
 import { RunDigest } from '../world/run-digest.ts';
 
 /** What the nodes and the network of a cluster have observed. `ProgramRun` describes the fields. */
@@ -49,6 +48,3 @@ export function noObservations(blocks: number): Observations {
     waiting: [],
   };
 }
-
-/** Where a goroutine can be held. Each place is always the same object. */
-export type Place = SourceLine & { readonly kind: ActionOf<'stall'>['point'] | 'loop' };

@@ -1,12 +1,12 @@
 /** A node of a simulated cluster. It runs one process after another, and can be killed, paused and restarted. */
 import type { EndpointRequest } from '../../adapters/endpoint.ts';
 import type { NodeId } from '../../formats/history/history.ts';
+import type { Place } from '../clocked/clocked-cluster.ts';
 import type { ScheduledEvent } from '../world/event-queue.ts';
 import type { HttpReply } from '../world/sim-endpoint.ts';
 import type { ProcessState } from '../world/world-event.ts';
 import { LimitExceeded } from './limits.ts';
 import type { Goroutines, NodeHost, NodeInput, NodeNotice, NodeProcess } from './node-process.ts';
-import type { Place } from './observations.ts';
 import { PeerCall, type Payload, type PeerMessage } from './peer-message.ts';
 import type { PeerNetwork } from './peer-network.ts';
 import { Killed, ProgramExit } from './program-exit.ts';

@@ -5,11 +5,12 @@ import type { NodeId } from '../../formats/history/history.ts';
 import type { DiskFailure } from '../../formats/plan/plan.ts';
 import type { ExceededLimit, Print } from '../../formats/recording/program-run.ts';
 import type { ServiceApi } from '../../formats/recording/source-map.ts';
+import type { Place } from '../clocked/clocked-cluster.ts';
 import type { SimContext } from '../world/sim-context.ts';
 import type { ProcessState } from '../world/world-event.ts';
 import type { Usage } from './limits.ts';
 import type { NodeHost, NodeProcess } from './node-process.ts';
-import type { Observations, Place } from './observations.ts';
+import type { Observations } from './observations.ts';
 
 export const clusterToken = 'simulated';
 

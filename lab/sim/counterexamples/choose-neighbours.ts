@@ -6,7 +6,7 @@ import { neighbourMoves } from '../../scenario/generate/separate-clocks/neighbou
 import { parseScenario, scenarioFrom } from '../../scenario/parse-scenario.ts';
 import { searchLoop } from '../../search/search-loop.ts';
 import type { PerformedAction } from '../clocked/run-clocked.ts';
-import type { Place } from '../cluster/observations.ts';
+import type { Place } from '../clocked/clocked-cluster.ts';
 import type { ClockedSimulator } from '../simulator/simulator.ts';
 import { nextTurn } from '../world/virtual-time.ts';
 import { type HandwrittenScenario, situations } from './handwritten.ts';

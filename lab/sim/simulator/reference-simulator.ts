@@ -6,7 +6,7 @@ import { CaseFixture } from '../../conformance/fixture/case-fixture.ts';
 import { simulatedLimits, type PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
 import type { UnjudgedInfo } from '../../results/run-store/stored-run.ts';
 import { flag, labCommand } from '../../support/lab-command.ts';
-import { runClocked } from '../clocked/run-clocked.ts';
+import { simulateScenario } from '../cluster/separate-clocks.ts';
 import { changedNode } from '../reference/changed-node.ts';
 import { simulatedSingleNode } from '../conformance.ts';
 import { MessageTranslator } from '../reference/message-translator.ts';
@@ -45,7 +45,7 @@ export function referenceSimulator(program: Reference): Simulator {
       };
     },
     runClocked: (...run) =>
-      runClocked((context) => new ReferenceProgram(context, { ...withSeparateClocks, mutant }), ...run),
+      simulateScenario((context) => new ReferenceProgram(context, { ...withSeparateClocks, mutant }), ...run),
     openCases(options) {
       let profile: ProbedProfile | undefined;
       return async (testCase) => {

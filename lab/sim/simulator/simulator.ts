@@ -7,8 +7,8 @@ import type { RunInfo } from '../../results/report/run-info.ts';
 import type { NodeRecord } from '../../results/run-store/node-record.ts';
 import type { Topic } from '../../scenario/topics.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
-import type { ClockedOptions } from '../clocked/executor.ts';
 import type { ClockedRun } from '../clocked/run-clocked.ts';
+import type { SeparateClocksOptions } from '../cluster/separate-clocks.ts';
 import type { JudgedProgramRun } from '../../explain/marks/identify-failure.ts';
 import type { SourceFile } from '../../formats/source-location.ts';
 import type { SourceMap } from '../../formats/recording/source-map.ts';
@@ -77,7 +77,7 @@ export interface Simulator extends ApiSimulator, CaseSimulator {
   planLimits(seed: number): PlanLimits;
   run(request: SimulationRequest): Promise<SimulatedRun>;
   /** Runs a scenario in which each node has its own clock. */
-  runClocked(scenario: Scenario, options?: ClockedOptions): Promise<ClockedRun>;
+  runClocked(scenario: Scenario, options?: SeparateClocksOptions): Promise<ClockedRun>;
   /**
    * Only for a node whose own code can spoil a simulation.
    * @param digest that of an earlier run of the same request

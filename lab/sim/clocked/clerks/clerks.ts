@@ -4,7 +4,6 @@ import { ClerkHistory } from './clerk-history.ts';
 import type { ClerkOperation } from '../../../scenario/actions/clocks.ts';
 import type { Settings } from '../../../scenario/scenario.ts';
 import { PendingMessages, type ClockedDelivery, type ClockedMessage } from '../pending-messages.ts';
-import { linePayload } from '../../cluster/peer-message.ts';
 import { ClockedNode } from '../clocked-node.ts';
 import type { ServiceApi } from '../../../formats/recording/source-map.ts';
 import { SentRequests } from './sent-requests.ts';
@@ -70,20 +69,17 @@ export class Clerks {
     const call = this.history.begin(clerk, operation);
     const key = operation.key === servedKey ? servedKey : operation.key + this.#padding;
     const body = JSON.stringify({ clerk, ...call.input, key });
-    this.host.simulated.serve(
-      { method: 'POST', path: describeCall(call), body, timeoutMs: Infinity },
-      (reply) => {
-        if (reply !== 'closed') this.history.end(call, clerkResultSchema.parse(parseJson(reply.body)));
-      },
-    );
+    this.host.process.serve({ method: 'POST', path: describeCall(call), body }, (response) => {
+      if (response !== undefined) this.history.end(call, clerkResultSchema.parse(parseJson(response.body)));
+    });
     return call;
   }
 
   /** Decides the delivery of the open requests, and passes on the responses. */
   exchange(deliveryOf: (request: ClockedMessage) => ClockedDelivery): Promise<void> {
-    for (const { what, clerk, message } of this.messages.sent) {
-      const [call, { line }] = [what === 'requests' ? this.pendingOf(clerk) : undefined, message.payload];
-      if (call !== undefined && line !== undefined) this.#sent.add(call, line.bytes);
+    for (const { clerk, message } of this.messages.sent) {
+      const call = this.pendingOf(clerk);
+      if (call !== undefined && message.fromClerk !== undefined) this.#sent.add(call, message.fromClerk);
     }
     return this.messages.roundTrip((message) =>
       message.what === 'requests' ? deliveryOf(message) : (this.interference.get(message.clerk) ?? 'deliver'),
@@ -91,14 +87,13 @@ export class Clerks {
   }
 
   /** Executes a line `resend`. No clerk waits for the responses. Returns whether any request could be copied. */
-  async resend({ id: to, simulated, clock }: ClockedNode): Promise<boolean> {
+  async resend(node: ClockedNode): Promise<boolean> {
     const late = this.#sent.late();
-    for (const { call, line } of late) {
-      if (!simulated.isUp) break;
+    for (const { call, request } of late) {
+      if (!node.isUp) break;
       this.#resent.push(call);
-      const [from, payload] = [this.host.id, linePayload(line)];
-      simulated.receive({ from, to, payload, call: undefined, isResponse: false });
-      await clock.drain();
+      request.deliverCopy(node.id);
+      await node.clock.drain();
     }
     return late.length > 0;
   }

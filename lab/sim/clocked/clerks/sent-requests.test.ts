@@ -13,20 +13,19 @@ type Sent = readonly [
 /** Each letter of `attempts` stands for the arguments of one request. Returns those of the late requests. */
 function lateOf(...calls: Sent[]): string {
   const sent = new SentRequests();
-  let id = 0;
   for (const [clerk, f, attempts, result, key = 'x'] of calls) {
     const input = { f, key, value: '', version: undefined };
     const call = { clerk, input, call: 0, return: 0, ...(result && { result }) };
-    for (const gob of attempts) {
-      const line = Buffer.from(JSON.stringify({ id: ++id, type: 'KVServer.Perform', gob }));
+    for (const content of attempts) {
+      const request = { clerk, content, deliverCopy: () => undefined };
       // A request is seen again for as long as it waits.
-      sent.add(call, line);
-      sent.add(call, line);
+      sent.add(call, request);
+      sent.add(call, request);
     }
   }
   return sent
     .late()
-    .map(({ line }) => /"gob":"(.)"/.exec(line.toString())?.[1])
+    .map(({ request }) => request.content)
     .join('');
 }
 

@@ -5,30 +5,30 @@
  * again. If its retries are the same bytes, no server can tell a copy from such an earlier attempt. So only the requests of
  * such a clerk are copied.
  */
-import { parseJson } from '../../../support/parse-json.ts';
+import type { ClerkRequest } from '../clocked-cluster.ts';
 import { type ClerkCall, backgroundKey } from './clerk-call.ts';
 
 interface Attempts {
-  readonly first: Buffer;
+  readonly first: ClerkRequest;
   count: number;
   areEqual: boolean;
 }
 
 export interface LateRequest {
   readonly call: ClerkCall;
-  readonly line: Buffer;
+  readonly request: ClerkRequest;
 }
 
 export class SentRequests {
   readonly #attempts = new Map<ClerkCall, Attempts>();
-  readonly #seen = new WeakSet<Buffer>();
+  readonly #seen = new WeakSet<ClerkRequest>();
 
-  add(call: ClerkCall, line: Buffer): void {
-    if (this.#seen.has(line)) return;
-    this.#seen.add(line);
-    const attempts = this.#attempts.get(call) ?? { first: line, count: 0, areEqual: true };
+  add(call: ClerkCall, request: ClerkRequest): void {
+    if (this.#seen.has(request)) return;
+    this.#seen.add(request);
+    const attempts = this.#attempts.get(call) ?? { first: request, count: 0, areEqual: true };
     attempts.count += 1;
-    attempts.areEqual &&= contentOf(line) === contentOf(attempts.first);
+    attempts.areEqual &&= request.content === attempts.first.content;
     this.#attempts.set(call, attempts);
   }
 
@@ -40,7 +40,7 @@ export class SentRequests {
     if (!writes.some(({ count }) => count > 1) || !writes.every(({ areEqual }) => areEqual)) return [];
     const candidates = [...this.#attempts]
       .filter(([call, { areEqual }]) => areEqual && mayArriveLate(call))
-      .map(([call, { first }]) => ({ call, line: first }));
+      .map(([call, { first }]) => ({ call, request: first }));
     const kindOf = ({ call }: LateRequest): string =>
       `${call.clerk} ${call.input.f === 'get' ? 'get' : 'write'}`;
     const last = new Map(candidates.map((each) => [kindOf(each), each]));
@@ -52,10 +52,4 @@ export class SentRequests {
 function mayArriveLate({ input, result }: ClerkCall): boolean {
   if (result === undefined || input.key === backgroundKey) return false;
   return input.f === 'get' || [undefined, 'OK', 'ErrMaybe'].includes(result.err);
-}
-
-/** The method and its arguments, without the ID that the network gives each call. */
-function contentOf(line: Buffer): string {
-  const { type, gob }: { type?: unknown; gob?: unknown } = parseJson(line.toString()) ?? {};
-  return JSON.stringify([type, gob]);
 }

@@ -72,12 +72,11 @@ function needlessMaybe(call: ClerkCall): Harm {
   };
 }
 
-async function sizesOf({ simulated, clock }: ClockedNode): Promise<z.infer<typeof sizesSchema> | undefined> {
+async function sizesOf(node: ClockedNode): Promise<z.infer<typeof sizesSchema> | undefined> {
   let body = '';
-  simulated.serve({ method: 'GET', path: '/sizes', timeoutMs: Infinity }, (reply) => {
-    if (reply !== 'closed') body = reply.body;
+  await node.request({ method: 'GET', path: '/sizes' }, (response) => {
+    body = response?.body ?? '';
   });
-  await clock.drain();
   return sizesSchema.safeParse(parseJson(body)).data;
 }
 

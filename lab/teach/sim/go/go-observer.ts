@@ -3,7 +3,7 @@ import type { NodeId } from '../../../formats/history/history.ts';
 import { rpcRequestSchema, rpcResponseSchema } from '../../../formats/history/rpc.ts';
 import { parseJson } from '../../../support/parse-json.ts';
 import { nsPerMs } from '../../../sim/world/virtual-time.ts';
-import type { Place } from '../../../sim/cluster/observations.ts';
+import type { Place } from '../../../sim/clocked/clocked-cluster.ts';
 import type { ClusterContext } from '../../../sim/cluster/sim-program.ts';
 import type { GoProgram } from './go-program.ts';
 import type {

@@ -3,7 +3,7 @@ import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import type { NodeId } from '../../../formats/history/history.ts';
 import { clerksId } from '../../../sim/clocked/clerks/clerk-call.ts';
 import { guestLimits } from '../../../sim/cluster/limits.ts';
-import type { Place } from '../../../sim/cluster/observations.ts';
+import type { Place } from '../../../sim/clocked/clocked-cluster.ts';
 import { SimCluster, type SimClusterOptions } from '../../../sim/cluster/sim-cluster.ts';
 import type { CreateProgram, SimProgram } from '../../../sim/cluster/sim-program.ts';
 import type { SimulatedConditions } from '../../../sim/world/conditions.ts';

@@ -6,7 +6,7 @@ import type { CourseFolder } from '../../raftgo/course-folder.ts';
 import { withoutComments } from '../../raftgo/go-source.ts';
 import { describeMapping, mappingIn } from '../../raftgo/mapping.ts';
 import type { FieldMap } from '../../raftgo/overlay.ts';
-import { runClocked } from '../../../sim/clocked/run-clocked.ts';
+import { simulateScenario } from '../../../sim/cluster/separate-clocks.ts';
 import type { JudgedProgramRun } from '../../../explain/marks/identify-failure.ts';
 import { locateCaseFailure } from './locate-case.ts';
 import { goNodes } from '../program/program-cluster.ts';
@@ -56,7 +56,7 @@ export function goSimulator(program: GoProgram, origin?: Origin): Simulator {
     shrinkWorkMax: 1e10,
     planLimits: () => coursePlanLimits,
     run: (request) => traceableRun(program, request, notesOn),
-    runClocked: (...run) => runClocked(goNodes(program, 'none'), ...run),
+    runClocked: (...run) => simulateScenario(goNodes(program, 'none'), ...run),
     openCases: ({ signal }) => programCases(program, signal, locateCaseFailure),
   };
 }

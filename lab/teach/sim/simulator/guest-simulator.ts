@@ -1,7 +1,7 @@
 /** A starter, or any other node that implements docs/reference/simulation-protocol.md, in virtual time. */
 import { simulatedStarterFaults } from '../../../scenario/fault-traits.ts';
 import { simulatedLimits, type PlanLimits } from '../../../formats/plan/generate/plan-shape.ts';
-import { runClocked } from '../../../sim/clocked/run-clocked.ts';
+import { simulateScenario } from '../../../sim/cluster/separate-clocks.ts';
 import { findForbiddenCall } from '../guest/forbidden-calls.ts';
 import type { GuestProgram } from '../guest/guest.ts';
 import { describeUnboundCallback, describeUnreadField } from '../guest/source-hints.ts';
@@ -39,7 +39,7 @@ export function guestSimulator(
     shrinkWorkMax: 8e7,
     planLimits: () => guestPlanLimits,
     run: (request) => traceableRun(program, request),
-    runClocked: (...run) => runClocked(guestNodes(program), ...run),
+    runClocked: (...run) => simulateScenario(guestNodes(program), ...run),
     openCases: ({ signal, unfinished }) =>
       programCases(program, signal, findsLines ? locateCaseFailure : undefined, unfinished),
     examine: (checks, signal) => examineAndLocate(program, checks, signal),

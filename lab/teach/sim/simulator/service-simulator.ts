@@ -3,9 +3,9 @@ import type { ClockedSimulator, NoControl } from '../../../sim/simulator/simulat
 import type { GoProgram } from '../go/go-program.ts';
 import { goNodes } from '../program/program-cluster.ts';
 import { raftStateBytesMax } from '../../../sim/clocked/clerks/clerks.ts';
-import { runClocked } from '../../../sim/clocked/run-clocked.ts';
+import { simulateScenario } from '../../../sim/cluster/separate-clocks.ts';
 import { toolchainOf } from './go-simulator.ts';
-import type { Place } from '../../../sim/cluster/observations.ts';
+import type { Place } from '../../../sim/clocked/clocked-cluster.ts';
 import type { SourceLine } from '../../../formats/recording/recording.ts';
 import type { Topic } from '../../../scenario/topics.ts';
 import { deliversAtStart } from '../../raftgo/lab-raft.ts';
@@ -46,7 +46,7 @@ export function serviceSimulator(
         RAFT_LAB_STATE_BYTES: String(scenario.compactEvery === undefined ? -1 : raftStateBytesMax),
       };
       const nodes = goNodes({ ...program, env }, 'none', (site) => places.get(site));
-      const run = await runClocked(nodes, scenario, options);
+      const run = await simulateScenario(nodes, scenario, options);
       const { harm, trace } = run;
       const frames = harm?.kind === 'crash' ? (trace.crashes[0]?.stack?.frames ?? []) : [];
       const isInRaft = harm?.kind === 'two-leaders' || (frames.length > 0 && frames.every(isRaftCode));

@@ -1,8 +1,9 @@
+import type { SteppedClock } from '../clocked/clocked-cluster.ts';
 import { EventQueue, type ScheduledEvent } from '../world/event-queue.ts';
 import { microtasksDone, nsPerMs, type Scheduler } from '../world/virtual-time.ts';
 
 /** The clock of one node. Unlike `VirtualTime`, it never runs an event by itself. */
-export class NodeClock implements Scheduler {
+export class NodeClock implements Scheduler, SteppedClock {
   readonly #queue = new EventQueue();
   readonly #soon: (() => void)[] = [];
   #hasSettled = false;
@@ -20,6 +21,13 @@ export class NodeClock implements Scheduler {
     return this.#queue.add(this.#nowNs + Math.max(0, Math.round(delayNs)), run);
   }
 
+  setTimer(ms: number, run: () => void): () => void {
+    const event = this.after(ms * nsPerMs, run);
+    return () => {
+      event.run = null;
+    };
+  }
+
   soon(run: () => void): void {
     this.#soon.push(run);
   }
@@ -28,7 +36,6 @@ export class NodeClock implements Scheduler {
     this.#hasSettled = true;
   }
 
-  /** Lets the node finish what takes no time. Call it after each input. */
   async drain(): Promise<void> {
     while (this.#hasSettled || this.#soon.length > 0) {
       if (this.#hasSettled) {
