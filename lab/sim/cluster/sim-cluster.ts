@@ -142,6 +142,10 @@ export class SimCluster<Program extends SimProgram = SimProgram> implements Clus
     return this.#limit;
   }
 
+  get areFaultsFrozen(): boolean {
+    return !this.#context.faults.areOn;
+  }
+
   get work(): number {
     return this.#context.usage.work;
   }
