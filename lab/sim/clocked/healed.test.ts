@@ -15,7 +15,6 @@ const reporting =
   () => ({
     transport: 'calls',
     usesRpc: true,
-    endpointLabel: '',
     install: ({ id, context }) => ({
       disk: new SimDisk(context, id),
       output: { log: '', tail: '' },

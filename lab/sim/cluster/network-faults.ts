@@ -47,7 +47,7 @@ export class NetworkFaults {
     this.#clogLater();
   }
 
-  /** The order of the draws is part of what a stored seed means, and differs between the transports. */
+  /** Both transports have the same rates. They draw in different orders, and another order changes what a seed means. */
   delivery(from: NodeId, to: NodeId): Delivery {
     const { lost, reordered, delayMs: usual } = this.#context.conditions.network;
     const { areOn } = this.#context.faults;

@@ -29,6 +29,7 @@ import {
   type CreateProgram,
   type NodeSettings,
   type SimProgram,
+  type Transport,
 } from './sim-program.ts';
 
 export interface SimClusterOptions extends NodeSettings {
@@ -56,6 +57,8 @@ export function singleNodeOptions(
 
 /** A kill that is meant to interrupt a node waits at most this long for it to do something. */
 const interruptWithinMs = 300;
+/** The names of the random streams that delay HTTP requests. They model nothing, but another name changes every run. */
+const endpointStreams: Readonly<Record<Transport, string>> = { connections: 'door', calls: 'endpoint' };
 
 export class SimCluster<Program extends SimProgram = SimProgram> implements Cluster {
   readonly kind = 'sim';
@@ -232,7 +235,9 @@ export class SimCluster<Program extends SimProgram = SimProgram> implements Clus
     const endpoints = (this.#endpoints[via] ??= new Map<NodeId, Endpoint>());
     let endpoint = endpoints.get(id);
     if (endpoint === undefined) {
-      const random = seededRandom(forkSeed(this.#context.seed, `${this.program.endpointLabel} ${via} ${id}`));
+      const random = seededRandom(
+        forkSeed(this.#context.seed, `${endpointStreams[this.program.transport]} ${via} ${id}`),
+      );
       endpoint = new SimEndpoint({ time: this.clock, links: this.links, node: this.node(id), via, random });
       endpoints.set(id, endpoint);
     }

@@ -18,7 +18,6 @@ async function startCluster(transport: Transport, duplicated = 0) {
     () => ({
       transport,
       usesRpc: true,
-      endpointLabel: '',
       install: ({ id, context }) => ({
         disk: new SimDisk(context, id),
         output: { log: '', tail: '' },

@@ -32,9 +32,10 @@ export interface ClusterContext extends SimContext, NodeSettings {
 }
 
 /**
- * How nodes reach each other.
- * - With `connections`, a sender notices at once that a peer is down. Links can clog, and messages can be duplicated.
- * - With `calls`, as in MIT's network, nothing is duplicated, and a call that gets no response fails after a while.
+ * How nodes reach each other. Both are needed, because a node may rely on what its own network promises.
+ * - `connections` is TCP with reconnection. A sender notices at once that a peer is down, and when it is back. Links can
+ *   clog, a message can arrive twice, and a call has no timeout.
+ * - `calls` is MIT's network. Nothing is duplicated, and a sender learns of a loss only when its call fails after a while.
  */
 export type Transport = 'connections' | 'calls';
 
@@ -54,8 +55,6 @@ export interface SimProgram extends Pick<Cluster, 'timingSkipped' | 'damage' | '
   readonly transport: Transport;
   /** Whether the nodes send the RPCs of `docs/reference/rpc.md`. Fake peers and `message` faults need that. */
   readonly usesRpc: boolean;
-  /** Seeds the delays of HTTP requests, so another text would change every stored run. */
-  readonly endpointLabel: string;
   /** Set if a process takes its own time to start, and reports a failed start as an exit. */
   readonly startsItself?: boolean;
   /** The nodes that no plan or scenario names. */

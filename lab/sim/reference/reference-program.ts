@@ -55,7 +55,6 @@ export function referenceCluster(
 
 export class ReferenceProgram implements SimProgram {
   readonly transport = 'connections';
-  readonly endpointLabel = 'door';
   readonly startsItself = true;
   readonly usesRpc: boolean;
   readonly timingSkipped: Cluster['timingSkipped'];

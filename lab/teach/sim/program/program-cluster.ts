@@ -37,7 +37,7 @@ const withLosses: Skip = {
   remedy: 'Run "raft-lab test" to check this.',
 };
 
-const withCalls = { transport: 'calls', usesRpc: true, endpointLabel: 'endpoint' } as const;
+const withCalls = { transport: 'calls', usesRpc: true } as const;
 
 export function programCluster({
   program,
