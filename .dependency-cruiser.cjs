@@ -163,6 +163,7 @@ module.exports = {
           '^lab/results/(run-store/run-into|report/write-reports)\\.ts$',
           '^lab/run/run\\.ts$',
           '^lab/conformance/(api/(cluster-fixture|shared-cluster)|fixture/real-time-fixture|reproducer/replay)\\.ts$',
+          '^lab/sim/cluster/simulate-plan\\.ts$',
           '^lab/teach/sim/(simulator/program-cases|program/simulate-program)\\.ts$',
           '^lab/(stages/testbed/real|sim/stages/virtual)-host\\.ts$',
           '^lab/hosts/choose-cluster\\.ts$',
