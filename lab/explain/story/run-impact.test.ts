@@ -1,13 +1,27 @@
 import { expect, test } from '@jest/globals';
 import type { Concern } from '../../check/check-result.ts';
+import { violation } from '../../check/finding.ts';
+import { resultOfFindings } from '../../check/property.ts';
 import { resultOf } from '../../check/testdata/results.ts';
 import { judge } from '../../check/verdict.ts';
 import { formatCause } from '../../check/violation-formats.ts';
-import type { RaftRuleName } from '../../check/rules/rules.ts';
+import { raftRules, type RaftRuleName } from '../../check/rules/rules.ts';
 import { smallRun } from '../../results/report/testdata/small-run.ts';
+import { buildStory } from './build-story.ts';
 import { impactOfRun } from './run-impact.ts';
 
 const judgement = judge(smallRun({ stale: true }));
+
+test('the impact is that of the explained violation, and not that of a later exit', () => {
+  const violated = { summary: 'n1 voted.', events: [1], rule: 'leader-defended' } as const;
+  const properties = [
+    resultOfFindings('alive', [violation({ summary: 'n1 exited.', events: [2] })]),
+    resultOfFindings('status-promises', [violation(violated)]),
+  ];
+  const failed = { ...judgement, properties, cause: undefined };
+  expect(buildStory(failed)?.evidence).toEqual(violated);
+  expect(impactOfRun(failed)).toEqual(raftRules['leader-defended'].impact);
+});
 
 test.each<[string, Concern, RaftRuleName, string]>([
   ['leader-defended', 'safety', 'leader-defended', 'progress'],

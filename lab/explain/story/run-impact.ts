@@ -1,14 +1,13 @@
-import { stuck, worstFirst, type Impact } from '../../check/rules/impacts.ts';
+import { stuck, type Impact } from '../../check/rules/impacts.ts';
 import { raftRules } from '../../check/rules/rules.ts';
 import { impactsOf } from '../../check/severity.ts';
 import type { Judgement } from '../../check/verdict.ts';
-import { isObserved } from './select-finding.ts';
+import { buildStory, failureToExplain } from './build-story.ts';
 
-/** Returns the worst impact of a run's failures. A cause that is only inferred does not describe it. */
-export function impactOfRun({ cause, properties }: Judgement): Impact {
-  const diagnosed = cause && isObserved(cause) ? raftRules[cause.rule].impact : undefined;
-  const impacts = properties
-    .filter(({ outcome }) => outcome === 'failed')
-    .flatMap((property) => impactsOf(property, diagnosed));
-  return impacts.toSorted(worstFirst)[0] ?? stuck;
+/** Returns the impact of the failure that the run's story explains. Only a rule that the story names describes it. */
+export function impactOfRun(judgement: Judgement): Impact {
+  const [failed, story] = [failureToExplain(judgement.properties), buildStory(judgement)];
+  if (failed === undefined || story === undefined) return stuck;
+  const named = story.rule && raftRules[story.rule].impact;
+  return impactsOf({ ...failed, evidence: [story.evidence] }, named)[0] ?? stuck;
 }
