@@ -20,6 +20,7 @@ import { setupOf, type RunSetup } from '../../formats/history/setup.ts';
 import type { Traces } from '../../formats/history/trace.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import { firstIndex } from '../../support/first-index.ts';
+import type { CheckResult } from '../check-result.ts';
 import type { SimViolation } from '../invariants/violation.ts';
 import type { RaftRuleName } from '../rules/rules.ts';
 import { faultFreeIntervals, stableIntervals, type StableInterval } from './fault-free.ts';
@@ -54,28 +55,13 @@ export interface Run {
   /** The files of the run that exist but could not be read, each with the reason. */
   readonly unread?: readonly string[] | undefined;
   /** Results that were recorded with the run, and that its history cannot give again. */
-  readonly recordedResults?: readonly RecordedResult[] | undefined;
+  readonly recordedResults?: readonly CheckResult[] | undefined;
   /** Selects the failures that the user has accepted. The properties leave them out. An update accepts all, unless `only` is set. */
   readonly accepts?: (
     property: string,
     evidence: { readonly summary: string; readonly rule?: RaftRuleName },
     only?: 'listed',
   ) => boolean;
-}
-
-export interface RecordedResult {
-  readonly name: string;
-  readonly verdict: 'pass' | 'fail' | 'undecided';
-  readonly concern: 'safety' | 'liveness' | 'lab' | 'coverage';
-  readonly evidence: readonly {
-    readonly summary: string;
-    readonly events: readonly number[];
-    readonly details?: readonly string[];
-    readonly rule?: RaftRuleName;
-    readonly signature?: string;
-    readonly overloaded?: true;
-  }[];
-  readonly examined?: Readonly<Record<string, number>>;
 }
 
 export interface Facts extends Run, Delays, RunSetup {

@@ -1,7 +1,7 @@
 /** Serializes the results of checks for `results.json` and the testkit. `docs/reference/results.md` has the fields. */
-import { isFailure, type CheckResult, type Concern } from '../../check/check-result.ts';
+import { concludeCheck, isFailure, type CheckResult, type Concern } from '../../check/check-result.ts';
 import type { Evidence } from '../../check/evidence.ts';
-import type { PropertyResult, SkippedCheck } from '../../check/property.ts';
+import { unmetResult, type PropertyResult, type SkippedCheck } from '../../check/property.ts';
 import type { Examined } from '../../support/check-outcome.ts';
 
 /** A property that was checked. `undecided` means inconclusive, and never counts as a pass. */
@@ -20,6 +20,19 @@ export function propertyToJson(result: PropertyResult): PropertyJson {
   return result.outcome === 'passed'
     ? { name, verdict: 'pass', concern, evidence, examined: result.examined, ...parts }
     : { name, verdict: isFailure(result) ? 'fail' : 'undecided', concern, evidence, ...parts };
+}
+
+/** Reads a property back. The earliest files do not count what a pass has examined. */
+export function propertyFromJson({
+  name,
+  verdict,
+  concern,
+  evidence,
+  examined = { 'recorded results': 1 },
+}: Omit<PropertyJson, 'skipped'> & { readonly examined?: Readonly<Record<string, number>> }): CheckResult {
+  if (verdict !== 'pass') return unmetResult({ name, concern }, verdict, evidence);
+  const check = concludeCheck(name, examined);
+  return check.outcome === 'passed' ? { ...check, concern, evidence } : check;
 }
 
 export function skipToJson({ name, reason, remedy }: CheckResult<'skipped'>): SkippedCheck {

@@ -11,6 +11,7 @@ import { hasFreeFormLines } from '../../formats/history/free-form-lines.ts';
 import { readTrace, type TraceEvent } from '../../formats/history/trace.ts';
 import { storedLiveness } from '../../formats/migrate/liveness.ts';
 import { messageOf } from '../../support/lab-error.ts';
+import { propertyFromJson } from '../report/check-json.ts';
 import { ifPresent } from './if-present.ts';
 import { simulatorViolationIn, readStoredResults } from './stored-results.ts';
 
@@ -67,6 +68,6 @@ async function readRecords(directory: string, history: readonly HistoryEvent[]) 
   }
   const results = await readStoredResults(directory);
   const simViolation = simulatorViolationIn(results, history);
-  const recordedResults = storedLiveness(history, results?.properties);
+  const recordedResults = storedLiveness(history, results?.properties).map(propertyFromJson);
   return { traces, logs, messages, simViolation, recordedResults, unread };
 }
