@@ -11,10 +11,12 @@ export interface Evidence extends HasDetails {
   readonly summary: string;
   /**
    * The events that prove `summary`, in order, as indexes into the check's record: the history of a run, the
-   * transcript of a test case, or the exchanges of an API check. Empty if the check keeps no record, or if the
-   * proof is outside it, as in a run's captured messages.
+   * transcript of a test case, or the exchanges of an API check. Empty if the check keeps no record, or if
+   * `messages` is the whole proof.
    */
   readonly events: readonly number[];
+  /** The captured messages of a run that prove `summary`, in order, as indexes of the lines of `messages.jsonl`. */
+  readonly messages?: readonly number[];
   /** The fields that prove the violation in the statuses among these events. By default, `appliedIndex`. */
   readonly fields?: readonly (keyof Status)[];
   /** Further lines of detail, for example a node's last output. */

@@ -39,7 +39,7 @@ export function checkLinearizable(
     return [
       violation({
         summary: `The operations on key ${legible(later.key)} up to line ${later.event + 1} of the history are not linearizable.`,
-        events: [],
+        events: [later.event],
       }),
     ];
   const { evidence, undecided } = examine(property, facts, checked, keys, bounds);

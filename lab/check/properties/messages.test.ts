@@ -50,6 +50,24 @@ test.each([
   });
 });
 
+test('a second vote cites both responses', () => {
+  expect(judged(twice).evidence).toMatchObject([{ rule: 'one-vote-a-term', events: [], messages: [1, 3] }]);
+});
+
+test('a term that a restart has lost cites the status, and the vote in that term', () => {
+  const run = new RunBuilder()
+    .allUp(0)
+    .status(1, 'n1', { features: ['rpc'] })
+    .life(10, 'n2', 'down', 1)
+    .life(20, 'n2', 'up', 2)
+    .status(30, 'n2', { term: 0, commitIndex: 0 }, { life: 2 })
+    .build();
+  const status = run.history.findLast(({ f }) => f === 'status')?.index;
+  expect(messages({ ...run, messages: [...oneVote, { time: 1e8, beats: 1 }] }).evidence).toMatchObject([
+    { rule: 'term-remembered', events: [status], messages: [1] },
+  ]);
+});
+
 test('a violation counts on either side of a gap', () => {
   expect(judged([gap, ...twice])).toMatchObject({ outcome: 'failed' });
   expect(judged([...twice, gap])).toMatchObject({ outcome: 'failed' });
@@ -93,7 +111,9 @@ test('a write acknowledged half a millisecond before its commit fails only if th
   });
   run.observe(0, { f: 'setup', value: { proxy: { name: 'built-in' } } });
   expect(messages({ ...run.build(), messages: lines })).toMatchObject({
-    evidence: [{ rule: 'answered-when-committed' }],
+    evidence: [
+      { rule: 'answered-when-committed', events: [run.build().operations[0]?.invoke.index], messages: [2] },
+    ],
   });
 });
 

@@ -5,7 +5,7 @@
  */
 import { plannedFaults } from '../../formats/plan/scenario/plan-scenarios.ts';
 import { conclude, type Skip } from '../../support/check-outcome.ts';
-import { messagesFile } from '../../formats/history/messages.ts';
+import { messagesFile, type MessageLine } from '../../formats/history/messages.ts';
 import { hasWritten, valueToWrite } from '../../formats/history/operations.ts';
 import { nodeOf } from '../describe-operation.ts';
 import { configurationsBetween, factsOf, type Facts } from '../facts/facts.ts';
@@ -22,12 +22,14 @@ import type { MessageIndex } from '../invariants/messages/message-index.ts';
 import type { VoterConfig } from '../invariants/quorums.ts';
 import type { VoterSets } from '../invariants/messages/timeline.ts';
 import { isSameMembership } from '../../formats/history/configurations.ts';
+import type { Evidence } from '../evidence.ts';
 import { allOf, notApplicable, property } from '../property.ts';
 import type { Violation } from '../invariants/violation.ts';
 import { isPlain } from '../invariants/traces/applied-writes.ts';
 import { unknownProtocol, withoutFeature } from './skips.ts';
 import { formatDetails, withDetails } from '../violation-formats.ts';
 import { seconds } from '../format.ts';
+import type { CitedMessages, RaftMessage } from '../invariants/messages/citations.ts';
 
 export const messages = property('messages', 'safety', (whole) => {
   const facts = checkedPart(whole);
@@ -46,9 +48,18 @@ export const messages = property('messages', 'safety', (whole) => {
     events,
     facts.guarantees,
   );
-  const { violations, compared } = compareResponses(facts, index, hasMessages ? responsesOf(facts) : []);
-  const findingsOf = (all: readonly Violation[]): PropertyFinding[] =>
-    all.filter(({ node }) => !fakePeers.includes(node)).map(findingOf);
+  const { violating, compared } = compareResponses(facts, index, hasMessages ? responsesOf(facts) : []);
+  const cite = citationsIn(whole.messages ?? []);
+  const inRules = ofRules
+    .filter(({ node }) => !fakePeers.includes(node))
+    .map(({ obligedBy, shownBy, statusIndex, ...found }) => {
+      const status =
+        statusIndex === undefined ? { events: [] } : { events: [statusIndex], fields: checkedFields };
+      return findingOf(found, { ...status, messages: cite([...obligedBy, shownBy]) });
+    });
+  const inResponses = violating.map(({ violation: found, response, obligedBy }) =>
+    findingOf(found, { events: [response.event], messages: cite(obligedBy) }),
+  );
   const calls = captured.filter((line) => 'call' in line).length;
   const uncaptured = {
     reason: 'no messages between the nodes were captured',
@@ -61,10 +72,10 @@ export const messages = property('messages', 'safety', (whole) => {
   const checks = allOf(
     {
       rules: {
-        findings: findingsOf(ofRules),
+        findings: inRules,
         ...conclude({ calls }, uncaptured),
       },
-      responses: { findings: findingsOf(violations), ...conclude({ responses: compared }, unmatched) },
+      responses: { findings: inResponses, ...conclude({ responses: compared }, unmatched) },
     },
     uncaptured,
   );
@@ -84,7 +95,10 @@ export function nodeEventsOf(facts: Facts): readonly NodeEvent[] {
     .toSorted((a, b) => a.timeNs - b.timeNs);
 }
 
-export function responsesOf(facts: Facts): readonly (WriteResponse | OperatorResponse)[] {
+/** A response with its event in the history. That of a client's operation is the invocation. */
+type Recorded<Response = WriteResponse | OperatorResponse> = Response & { readonly event: number };
+
+export function responsesOf(facts: Facts): readonly Recorded[] {
   const { played: fakePeers = [] } = facts;
   return [...writeResponses(facts), ...operatorResponses(facts)].filter(
     ({ node }) => !fakePeers.includes(node),
@@ -94,8 +108,8 @@ export function responsesOf(facts: Facts): readonly (WriteResponse | OperatorRes
 export function compareResponses(
   facts: Facts,
   index: MessageIndex,
-  responses: readonly (WriteResponse | OperatorResponse)[],
-): ReturnType<typeof checkResponses> {
+  responses: readonly Recorded[],
+): ReturnType<typeof checkResponses<Recorded>> {
   const outdated = outdatedVoters(facts);
   return checkResponses(
     index,
@@ -139,11 +153,28 @@ function outdatedVoters({ history }: Facts): VoterSets {
 const useRpc =
   'Use the RPCs of docs/reference/rpc.md between the nodes, or an adapter that names their peer protocol.';
 
-function findingOf(found: Violation): PropertyFinding {
+/** The fields of a status that are compared with the messages, besides the term. */
+const checkedFields = ['lastLogIndex', 'commitIndex', 'appliedIndex'] as const;
+
+/** Returns a function that gives the lines of cited messages. It indexes them only if there is a violation. */
+function citationsIn(lines: readonly MessageLine[]): (cited: CitedMessages) => number[] {
+  let lineOf: Map<RaftMessage | undefined, number> | undefined;
+  const entryOf = (line: MessageLine, at: number): [RaftMessage, number][] =>
+    'call' in line ? [[line.call, at]] : 'answer' in line ? [[line.answer, at]] : [];
+  return (cited) => {
+    const known = (lineOf ??= new Map(lines.flatMap(entryOf)));
+    return [...new Set(cited)].flatMap((message) => known.get(message) ?? []).toSorted((a, b) => a - b);
+  };
+}
+
+function findingOf(
+  found: Violation,
+  proof: Pick<Evidence, 'events' | 'fields' | 'messages'>,
+): PropertyFinding {
   const { rule, atNs = 0, message, impact } = found;
   return violation({
     summary: `At ${seconds(atNs)}, ${message}.`,
-    events: [],
+    ...proof,
     rule,
     ...(impact && { impact }),
     ...withDetails(formatDetails(found)),
@@ -172,24 +203,24 @@ function captureGap({ messages: lines = [] }: Facts): Skip | undefined {
  * Returns the responses to client writes. A write is included only if its value can be identified in the
  * captured log entries.
  */
-function writeResponses({ operations }: Facts): readonly WriteResponse[] {
+function writeResponses({ operations }: Facts): readonly Recorded<WriteResponse>[] {
   const comparedNs = new Map<string, number>();
   for (const { invoke, startNs } of operations)
     if (invoke.type === 'invoke' && invoke.f === 'cas' && invoke.value.from !== null)
       comparedNs.set(invoke.value.from, Math.min(startNs, comparedNs.get(invoke.value.from) ?? Infinity));
-  return operations.flatMap((operation): WriteResponse[] => {
-    const { outcome, startNs, endNs, completion } = operation;
+  return operations.flatMap((operation): Recorded<WriteResponse>[] => {
+    const { outcome, startNs, endNs, invoke, completion } = operation;
     const value = valueToWrite(operation);
     if (!isPlain(value) || (outcome === 'ok' ? !hasWritten(completion) : comparedNs.has(value))) return [];
     const response = { node: nodeOf(operation), value, outcome, sentNs: startNs, timeNs: endNs };
-    return [{ ...response, comparedNs: comparedNs.get(value) ?? Infinity }];
+    return [{ ...response, event: invoke.index, comparedNs: comparedNs.get(value) ?? Infinity }];
   });
 }
 
 /** Returns the responses that promise a completed membership change or leadership transfer. */
-function operatorResponses({ history, stoppedAt }: Facts): readonly OperatorResponse[] {
+function operatorResponses({ history, stoppedAt }: Facts): readonly Recorded<OperatorResponse>[] {
   const sentNs = new Map<number, number>();
-  return history.flatMap((event): OperatorResponse[] => {
+  return history.flatMap((event): Recorded<OperatorResponse>[] => {
     if (event.f !== 'change-membership' && event.f !== 'transfer-leadership') return [];
     const { f, node, time: timeNs, type, value } = event;
     if (type === 'invoke') sentNs.set(value.request, timeNs);
@@ -198,7 +229,7 @@ function operatorResponses({ history, stoppedAt }: Facts): readonly OperatorResp
     if (f === 'transfer-leadership' && stoppedAt !== undefined) return [];
     // A request for the present configuration needs no entry, and other voters may have committed that one.
     if (f === 'change-membership' && isSameMembership(value.from, value.to)) return [];
-    const response = { node, sentNs: sentNs.get(value.request) ?? timeNs, timeNs };
+    const response = { node, sentNs: sentNs.get(value.request) ?? timeNs, timeNs, event: event.index };
     return [
       f === 'change-membership'
         ? { ...response, voters: value.to.voters }
@@ -258,9 +289,9 @@ function statusesOf({ polls, lives, guarantees, played: fakePeers = [] }: Facts)
     true;
   return polls
     .filter((poll) => poll.status.commitIndex !== undefined && isWithinUptime(poll))
-    .flatMap(({ node, status, askedNs, answeredNs }): NodeEvent[] => [
-      { kind: 'status-requested', node, status, timeNs: askedNs },
-      { kind: 'status-received', node, status, timeNs: answeredNs + estimatedClockErrorNs },
+    .flatMap(({ index, node, status, askedNs, answeredNs }): NodeEvent[] => [
+      { kind: 'status-requested', node, status, index, timeNs: askedNs },
+      { kind: 'status-received', node, status, index, timeNs: answeredNs + estimatedClockErrorNs },
     ]);
 }
 

@@ -70,7 +70,7 @@ test('of the violations of one property, the worst is explained, however many pr
 test('a story has every operation of its evidence, in chronological order', () => {
   const events = passed.facts.operations.map(({ invoke }) => invoke.index);
   const steps = buildStory(failedWith('linearizable', { summary: 'All of them.', events }))?.steps ?? [];
-  expect(steps.filter(({ isEvidence, isProof }) => isEvidence && isProof)).toHaveLength(events.length);
+  expect(steps.filter(({ isEvidence, isKey }) => isEvidence && isKey)).toHaveLength(events.length);
   expect(steps.map(({ atNs }) => atNs)).toEqual(steps.map(({ atNs }) => atNs).toSorted((a, b) => a - b));
 });
 
@@ -141,7 +141,7 @@ test('the proof of a stall has the last fault, even if writes succeeded after it
   const failed = failedWith('converges', { summary: 'The terms differed.', events: [] });
   const properties = failed.properties.map((property) => ({ ...property, concern: 'liveness' as const }));
   const faults = buildStory({ ...failed, properties })?.steps.filter(({ isFault }) => isFault === true);
-  expect(faults).toMatchObject([{ atNs: 3e8, isProof: true }]);
+  expect(faults).toMatchObject([{ atNs: 3e8, isKey: true }]);
 });
 
 const target = 'n1';

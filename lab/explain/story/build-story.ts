@@ -91,7 +91,7 @@ function storyOf(failed: PropertyResult, judgement: Judgement): Story {
         isFault,
         isInstall,
         isEvidence: event.isEvidence === true,
-        isProof: event.isProof === true,
+        isKey: event.isKey === true,
         bar: { nodes, fromNs: atNs, toNs: atNs, ...span, label: label ?? stepText.sentence },
         moment,
         printed: event.printed ?? printedBy(node, atNs, facts),

@@ -11,6 +11,9 @@ import type { StoryEvent } from './story-events.ts';
 import { damageBefore } from '../../check/damage.ts';
 import { propertyHeadline } from './harm.ts';
 import { stallsIn } from '../../check/stalled-nodes.ts';
+import type { MessageLine } from '../../formats/history/messages.ts';
+import type { Call } from '../../formats/history/rpc.ts';
+import { parseJson } from '../../support/parse-json.ts';
 
 const stallsMax = 2;
 
@@ -37,7 +40,7 @@ export function evidenceEvents(
  */
 function requiredEvents(
   { name, concern }: PropertyResult,
-  { events, fields }: Evidence,
+  { events, fields, messages = [] }: Evidence,
   core: readonly Operation[],
   violation: LocatedViolation | undefined,
   facts: Facts,
@@ -84,7 +87,11 @@ function requiredEvents(
   }));
   const lines =
     core.length > 0 ? [] : events.flatMap((line) => eventsOf(facts.history[line], fields, violation));
-  const all = [...own, ...responses, ...lines];
+  // The step of a violation tells the message in which it shows.
+  const sent = messages
+    .flatMap((line) => messageEvent(facts.messages ?? [], line))
+    .filter(({ atNs }, at, all) => at < all.length - 1 || events.length > 0 || atNs !== own.at(-1)?.atNs);
+  const all = [...sent, ...own, ...responses, ...lines];
   // If the evidence contains no client response or node status, use a single step that names the failed
   // property.
   return all.length > 0
@@ -142,6 +149,32 @@ function eventsOf(
       { ...common, describe: () => wording.digest(node, event.value.appliedIndex ?? 0), reporter: node },
     ];
   return [{ ...common, describe: () => wording.nodeChange(event.f, node), exited: node }];
+}
+
+function messageEvent(lines: readonly MessageLine[], at: number): StoryEvent[] {
+  const line = lines[at];
+  if (line === undefined) return [];
+  if ('call' in line) {
+    const { time: atNs, from, to, call } = line;
+    return [{ atNs, nodes: [from], describe: () => wording.request(from, to, withParsedCommands(call)) }];
+  }
+  if (!('answer' in line)) return [];
+  const request = lines.filter((each) => 'call' in each).find(({ id }) => id === line.re);
+  if (request === undefined) return [];
+  const { from, to, call } = request;
+  return [
+    { atNs: line.time, nodes: [to], describe: () => wording.peerResponse(to, from, call, line.answer) },
+  ];
+}
+
+/** A capture has each command as JSON text, which may be truncated. */
+function withParsedCommands(call: Call): Call {
+  if (call.type !== 'AppendEntries') return call;
+  const entries = call.entries.map(({ command, ...entry }) => {
+    const parsed = typeof command === 'string' ? parseJson(command) : undefined;
+    return { ...entry, command: parsed === undefined ? command : parsed };
+  });
+  return { ...call, entries };
 }
 
 /** Returns an operation's completion time, or its invocation time if it never completed. */

@@ -33,7 +33,7 @@ test('a rejected membership change that took effect shows the rejection before t
     .status(400, 'n1', { ...shared, ...configuration, voters });
   const steps = buildStory(judge(run.build()))?.steps.filter(({ isEvidence }) => isEvidence);
   expect(steps).toMatchObject([
-    { atNs: 300e6, isProof: true, sentence: { en: expect.stringMatching(/^n2 .*n1.*n2/) } },
-    { atNs: 400e6, isProof: true, sentence: { en: expect.stringMatching(/^n1 .*20.*n1.*n2/) } },
+    { atNs: 300e6, isKey: true, sentence: { en: expect.stringMatching(/^n2 .*n1.*n2/) } },
+    { atNs: 400e6, isKey: true, sentence: { en: expect.stringMatching(/^n1 .*20.*n1.*n2/) } },
   ]);
 });

@@ -4,7 +4,9 @@ import { hasWritten, valueToWrite, type Operation } from '../../formats/history/
 import { describeResult, nodeOf } from '../../check/describe-operation.ts';
 import { legible } from '../../check/format.ts';
 import { withValueNames } from '../../check/value-names.ts';
-import { names, timeOf, type Text } from './text.ts';
+import type { Call, RpcResponse } from '../../formats/history/rpc.ts';
+import { describeRequest, describeResponse } from './message-text.ts';
+import { names, timeOf, untranslated, type Text } from './text.ts';
 
 export interface StepText {
   readonly sentence: Text;
@@ -205,6 +207,25 @@ export function status(
     `${node} reports the role ${role} in term ${term}${quoted}.`,
     `${node} 报告自己处于任期 ${term}，角色是 ${role}${quotedZh}。`,
   );
+}
+
+export function request(from: NodeId, to: NodeId, call: Call): StepText {
+  const what = describeRequest(call);
+  return {
+    ...bilingualStep(`${from} sends ${to} ${what}.`, `${from} 向 ${to} 发送 ${what}。`),
+    label: untranslated(call.type),
+  };
+}
+
+export function peerResponse(from: NodeId, to: NodeId, call: Call, answer: RpcResponse): StepText {
+  const [what, says] = [`${call.type} term ${call.term}`, describeResponse(answer, call)];
+  return {
+    ...bilingualStep(
+      `${from} responds to ${what} from ${to}: ${says}.`,
+      `${from} 响应 ${to} 的 ${what}：${says}。`,
+    ),
+    label: untranslated(says),
+  };
 }
 
 export function rejectedChange(node: NodeId, voters: readonly NodeId[]): StepText {

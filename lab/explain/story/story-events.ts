@@ -18,7 +18,7 @@ export interface StoryEvent {
   readonly isInstall?: true;
   readonly isFault?: true;
   readonly isEvidence?: true;
-  readonly isProof?: boolean;
+  readonly isKey?: boolean;
   /** The nodes that the event is about. By default, it concerns the whole cluster. */
   readonly nodes?: readonly NodeId[];
   /** The node whose output belongs to the step, unless the step's text names another. */

@@ -44,7 +44,7 @@ export interface Bar extends Span {
 export interface StoryStep extends Omit<StepText, 'label'> {
   readonly atNs: number;
   /** Whether the step is evidence, or a fault or an election of the nodes concerned during it. It is never left out. */
-  readonly isProof: boolean;
+  readonly isKey: boolean;
   /** How the diagram draws the step. */
   readonly bar: Bar;
   readonly mark: StepMark | undefined;

@@ -1,6 +1,6 @@
 /**
- * Adds faults, elections and snapshot installs to the evidence of a failure, and says which of them belong to its
- * proof. Nothing here guesses what mattered. A shrunk run shows all its faults, and any other run those that were
+ * Adds faults, elections and snapshot installs to the evidence of a failure, and says which of them a screen must
+ * keep. Nothing here guesses what mattered. A shrunk run shows all its faults, and any other run those that were
  * active during the evidence.
  */
 import { type Election, type StoryEvent, electionsIn } from './story-events.ts';
@@ -8,7 +8,7 @@ import type { Facts } from '../../check/facts/facts.ts';
 import { type InjectedFault, faultsIn } from './faults.ts';
 import type { LocatedViolation } from './locate-violation.ts';
 import { installsIn } from '../../check/facts/installs.ts';
-import { ProofScope } from './proof-scope.ts';
+import { ContextScope } from './context-scope.ts';
 import { nodeChange, withStart } from './step-text.ts';
 import { tracesIn } from '../../check/invariants/messages/message-traces.ts';
 
@@ -17,10 +17,10 @@ export function withContext(
   violation: LocatedViolation | undefined,
   facts: Facts,
 ): readonly StoryEvent[] {
-  const scope = new ProofScope(evidence, violation, facts);
+  const scope = new ContextScope(evidence, violation, facts);
   const [sinceNs, endNs] = [scope.contextFromNs, scope.toNs];
   const observed = [
-    ...leadersOf(evidence, violation, facts).map((election) => ({ ...election, isProof: true })),
+    ...leadersOf(evidence, violation, facts).map((election) => ({ ...election, isKey: true })),
     ...lastInstalls(evidence, sinceNs, scope, facts),
   ];
   const barriers = [...observed, ...evidence].flatMap(({ atNs, span }) => [atNs, span?.fromNs ?? atNs]);
@@ -33,8 +33,8 @@ export function withContext(
   const shownFaults = faults
     .filter((fault) => fault.fromNs < endNs && !exits.has(fault))
     .flatMap((fault): StoryEvent | [] => {
-      const isProof = scope.hasFault(fault);
-      return isProof || fault.toNs >= sinceNs ? { ...faultEvent(fault, endNs), isFault: true, isProof } : [];
+      const isKey = scope.hasFault(fault);
+      return isKey || fault.toNs >= sinceNs ? { ...faultEvent(fault, endNs), isFault: true, isKey } : [];
     });
   return [
     ...observed,
@@ -44,7 +44,7 @@ export function withContext(
         ...withStartIfEarlier(event, shownFaults),
         ...(downtime && downtime.toNs <= endNs && faultEvent(downtime, endNs)),
         isEvidence: true,
-        isProof: true,
+        isKey: true,
       };
     }),
     ...shownFaults,
@@ -77,7 +77,7 @@ function leadersOf(
 function lastInstalls(
   evidence: readonly StoryEvent[],
   sinceNs: number,
-  scope: ProofScope,
+  scope: ContextScope,
   facts: Facts,
 ): StoryEvent[] {
   const reporters = new Set(evidence.map(({ reporter }) => reporter));
@@ -89,7 +89,7 @@ function lastInstalls(
     nodes: [node],
     describe: () => nodeChange('installed', node),
     isInstall: true,
-    isProof: reporters.has(node) || scope.has([node], { fromNs: atNs, toNs: atNs }),
+    isKey: reporters.has(node) || scope.has([node], { fromNs: atNs, toNs: atNs }),
   }));
 }
 

@@ -10,7 +10,7 @@ import { bilingual } from './html-page.ts';
 const wholeCluster: Text = { en: 'cluster', zh: '集群' };
 
 export function renderProofChart(steps: readonly StoryStep[]): Markup {
-  const proof = steps.filter(({ isProof }) => isProof);
+  const proof = steps.filter(({ isKey }) => isKey);
   const moments = [...new Set(proof.flatMap(({ atNs, bar }) => [bar.fromNs, atNs]))].toSorted(
     (a, b) => a - b,
   );

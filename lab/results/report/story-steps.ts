@@ -9,7 +9,7 @@ export function storySteps({ steps }: Story, language: Language): ScreenStep[] {
 }
 
 function screenStep(
-  { sentence, isProof, printed, isFault, isInstall }: StoryStep,
+  { sentence, isKey, printed, isFault, isInstall }: StoryStep,
   label: string,
   language: Language,
 ): ScreenStep {
@@ -17,7 +17,7 @@ function screenStep(
   return {
     label,
     text: sentence[language],
-    isKey: isProof,
+    isKey,
     ...((isFault ?? isInstall) === true && { isSetup: true }),
     quote: () => waits,
   };

@@ -5,9 +5,9 @@ import type { MessageLine } from '../../../formats/history/messages.ts';
 import { raftRules } from '../../rules/rules.ts';
 import type { VoterConfig } from '../quorums.ts';
 import { needsLaterMessages, withFinalImpact, withObservedImpact } from './harmless-message.ts';
-import type { Violation } from '../violation.ts';
 import { checkMessage } from './check-message.ts';
 import { checkReportedCommit, checkReportedLog, checkReportedTerm } from './check-status.ts';
+import type { MessageViolation, RaftMessage } from './citations.ts';
 import { CapturedConfigurations, UsableConfigurations } from './configurations.ts';
 import { MessageIndex, type IndexedMessage } from './message-index.ts';
 
@@ -17,8 +17,19 @@ export type NodeEvent = { readonly node: NodeId; readonly timeNs: number } & (
   /** The node reported a committed configuration. It cannot go back to an earlier one until it restarts. */
   | { readonly kind: 'configuration'; readonly configIndex: number }
   | { readonly kind: 'change-requested'; readonly from: readonly NodeId[]; readonly to: readonly NodeId[] }
-  | { readonly kind: 'status-requested' | 'status-received'; readonly status: Status }
+  /** `index` is that of the status in the history. */
+  | {
+      readonly kind: 'status-requested' | 'status-received';
+      readonly status: Status;
+      readonly index?: number;
+    }
 );
+
+/** A violation with the message or the status in which it shows. */
+export interface CapturedViolation extends MessageViolation {
+  readonly shownBy?: RaftMessage;
+  readonly statusIndex?: number | undefined;
+}
 
 /**
  * Replays the captured messages of a whole run.
@@ -40,8 +51,8 @@ export class CaptureReplay {
   readonly index: MessageIndex;
   readonly #configurations = new CapturedConfigurations();
   readonly #usable: UsableConfigurations;
-  readonly #inMessages = new Map<string, Violation>();
-  readonly #inStatuses = new Map<string, Violation>();
+  readonly #inMessages = new Map<string, CapturedViolation>();
+  readonly #inStatuses = new Map<string, CapturedViolation>();
   #lineCount = 0;
   #replayedNs = -Infinity;
 
@@ -64,7 +75,7 @@ export class CaptureReplay {
   }
 
   /** The first violation of each rule by each node, in order of time. */
-  get violations(): readonly Violation[] {
+  get violations(): readonly CapturedViolation[] {
     const inOrder = [...this.#inMessages.values()].toSorted((a, b) => (a.atNs ?? 0) - (b.atNs ?? 0));
     // A message is the better evidence: reports can show it, and find the line that sent it.
     return inOrder.length > 0 ? inOrder : [...this.#inStatuses.values()];
@@ -76,7 +87,7 @@ export class CaptureReplay {
     // Look ahead, because a leader can use a configuration before it sends it.
     for (const [at, line] of lines.entries())
       if ('call' in line) this.#configurations.add(line.call, this.#lineCount + at);
-    const postponed: (readonly [IndexedMessage, Violation])[] = [];
+    const postponed: (readonly [IndexedMessage, CapturedViolation])[] = [];
     const pendingEvents = events.filter(({ timeNs }) => timeNs > this.#replayedNs).values();
     let event = pendingEvents.next().value;
     for (const line of lines) {
@@ -84,13 +95,16 @@ export class CaptureReplay {
       this.#replayedNs = line.time;
       // A gap may have begun at any time since the previous line, so it comes before the events of that time.
       if (!('unheard' in line))
-        for (; event !== undefined && event.timeNs <= line.time; event = pendingEvents.next().value)
-          this.#keep(this.#inStatuses, applyEvent(index, this.#usable, event), event.timeNs);
+        for (; event !== undefined && event.timeNs <= line.time; event = pendingEvents.next().value) {
+          const found = applyEvent(index, this.#usable, event);
+          if (found !== undefined && 'status' in event)
+            this.#keep(this.#inStatuses, { ...found, statusIndex: event.index }, event.timeNs);
+        }
       const message = index.addLine(line);
       if (message === undefined) continue;
-      // A run's report finds its messages by time, and stores none.
-      for (const { obligedBy: _, ...found } of checkMessage(index, message)) {
-        const violation = withObservedImpact(index, message, found);
+      for (const found of checkMessage(index, message)) {
+        const shownBy = message.response ?? message.exchange.request;
+        const violation = withObservedImpact(index, message, { ...found, shownBy });
         if (needsLaterMessages(message, violation)) postponed.push([message, violation]);
         else this.#keep(this.#inMessages, violation, line.time);
       }
@@ -99,9 +113,8 @@ export class CaptureReplay {
       this.#keep(this.#inMessages, withFinalImpact(index, message, violation), message.timeNs);
   }
 
-  #keep(found: Map<string, Violation>, violation: Violation | undefined, atNs: number): void {
-    if (violation === undefined || (this.index.hasGap && raftRules[violation.rule].isSoundAfterGap !== true))
-      return;
+  #keep(found: Map<string, CapturedViolation>, violation: CapturedViolation, atNs: number): void {
+    if (this.index.hasGap && raftRules[violation.rule].isSoundAfterGap !== true) return;
     const key = `${violation.node} ${violation.rule} ${violation.impact?.severity}`;
     if (!found.has(key)) found.set(key, { ...violation, atNs });
   }
@@ -111,7 +124,7 @@ function applyEvent(
   index: MessageIndex,
   usable: UsableConfigurations,
   event: NodeEvent,
-): Violation | undefined {
+): MessageViolation | undefined {
   const { kind } = event;
   const state = index.node(event.node);
   if ('status' in event) state.assertConsistent(event.status.term);

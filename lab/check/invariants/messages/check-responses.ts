@@ -93,7 +93,11 @@ export function checkResponses<Response extends WriteResponse | OperatorResponse
   { errorNs = estimatedClockErrorNs, guarantees = contractGuarantees }: ResponseOptions = {},
 ): {
   readonly violations: readonly Violation[];
-  readonly violating: readonly { readonly response: Response; readonly obligedBy: CitedMessages }[];
+  readonly violating: readonly {
+    readonly violation: Violation;
+    readonly response: Response;
+    readonly obligedBy: CitedMessages;
+  }[];
   readonly compared: number;
 } {
   const capture = { commits, timeline, errorNs, commitRule: guarantees };

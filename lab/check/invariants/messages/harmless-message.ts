@@ -34,11 +34,11 @@ export function needsLaterMessages({ response }: IndexedMessage, { rule, impact 
 }
 
 /** Decides the impact of such a violation, once the index has the messages that followed. */
-export function withFinalImpact(
+export function withFinalImpact<V extends Violation>(
   index: MessageIndex,
   message: IndexedMessage,
-  { impact: observed, ...found }: Violation,
-): Violation {
+  { impact: observed, ...found }: V,
+): Omit<V, 'impact'> & Pick<Violation, 'impact'> {
   const { request, responses } = message.exchange;
   if (observed === strayEntries)
     return responses.some(({ response }) => actsOn(request, response))
@@ -51,7 +51,7 @@ export function withFinalImpact(
 function harmlessImpact(
   index: MessageIndex,
   { exchange: { request }, response }: IndexedMessage,
-  { rule, node }: Violation,
+  { rule, node }: Pick<Violation, 'rule' | 'node'>,
 ): Impact | undefined {
   if (request.type === 'AppendEntries' && response === undefined && entryRules.includes(rule)) {
     if (rule === 'entries-keep-term' && sendsLaterLog(index, node, request)) return outdatedSender;

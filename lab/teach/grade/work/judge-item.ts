@@ -97,8 +97,9 @@ function explained([first, ...others]: readonly JobFinding[], { cause }: Judgeme
   return [{ ...first, rule: cause.rule, ...why }, ...others];
 }
 
-/** Later violations of a run are often consequences of its first. Evidence without events is in order already. */
+/** Later violations of a run are often consequences of its first. Evidence from captured messages is in order already. */
 function earliestFirst(evidence: PropertyResult['evidence']): PropertyResult['evidence'] {
+  if (evidence.some(({ messages }) => messages !== undefined)) return evidence;
   return evidence.toSorted((a, b) => (a.events.at(-1) ?? 0) - (b.events.at(-1) ?? 0));
 }
 

@@ -1,4 +1,7 @@
-/** Says which nodes and which times the evidence of a failure concerns. Their faults are part of its proof. */
+/**
+ * Chooses the faults to tell around the events that a failure cites: those of the same nodes, at the same time. They
+ * explain the failure, and prove nothing.
+ */
 import type { Facts } from '../../check/facts/facts.ts';
 import type { Span } from '../../check/facts/periods.ts';
 import { raftRules } from '../../check/rules/rules.ts';
@@ -10,7 +13,7 @@ import { faultsIn, type InjectedFault } from './faults.ts';
 import type { LocatedViolation } from './locate-violation.ts';
 import type { StoryEvent } from './story-events.ts';
 
-export class ProofScope implements Span {
+export class ContextScope implements Span {
   /**
    * The start of the evidence. A stall begins with the last acknowledged write, or with the end of the last fault if
    * that is earlier.
@@ -43,7 +46,7 @@ export class ProofScope implements Span {
     this.#nodes = new Set(evidence.flatMap((event) => nodesOf(event, facts)));
   }
 
-  /** Whether something that happened to these nodes is part of the proof. No nodes stands for the whole cluster. */
+  /** Whether something that happened to these nodes must be told. No nodes stands for the whole cluster. */
   has(nodes: readonly NodeId[], span: Span): boolean {
     const isConcerned = nodes.length === 0 || nodes.some((node) => this.#nodes.has(node));
     return isConcerned && span.fromNs <= this.toNs && span.toNs >= this.fromNs;
