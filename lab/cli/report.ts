@@ -8,16 +8,17 @@ import { nsPerMs } from '../check/format.ts';
 import type { HistoryEvent } from '../formats/history/history.ts';
 import { interruptLines, passLines } from '../results/report/outcome-screen.ts';
 import { interruptedNote } from '../results/report/run-info.ts';
-import { runInterruptScreen, runPassScreen } from '../results/report/summary.ts';
 import { readNodeRecord, testedNode } from '../results/run-store/node-record.ts';
 import { readRecording } from '../results/report/stored-recording.ts';
 import { failedScenarioFile } from '../results/report/failed-scenario.ts';
+import { runInterruptScreen } from '../results/report/run-interrupt.ts';
 import { savedTestFile } from '../results/run-store/saved-test.ts';
 import { readStoredResults } from '../results/run-store/stored-results.ts';
 import type { UnjudgedInfo } from '../results/run-store/stored-run.ts';
 import { screenOf } from '../stages/findings.ts';
 import { terminalLanguage, type CheckedRun } from '../stages/run-result.ts';
 import { exitCodeOf, type StageResult } from '../stages/result.ts';
+import { runPassScreen } from '../stages/verdict-screen.ts';
 import { labCommand, replayCommand } from '../support/lab-command.ts';
 import { updateIfRequested } from './expected-failures.ts';
 import { printLine } from './log-line.ts';
@@ -42,7 +43,7 @@ export async function printRun(stage: StageResult<CheckedRun>, options: PrintOpt
     printOutcome(runInterruptScreen(judgement, info, terminalLanguage()), interruptLines);
   else if (screen !== undefined) printFailure(screen);
   else if (exitCode !== 0 || !isQuietIfPassed)
-    printOutcome(runPassScreen(judgement, info, terminalLanguage()), passLines - 1);
+    printOutcome(runPassScreen(stage, terminalLanguage()), passLines - 1);
   await updateIfRequested(expected, whole.comparison);
   return exitCode;
 }

@@ -77,7 +77,10 @@ export async function showStages(
   if (json) printLine(verdictToJson(node, { ...verdict, screen: shown }));
   else if (shown === undefined) {
     const above = isStore(built) ? stages.filter((stage) => hasLine(built, stage)).length : 0;
-    printOutcome(passScreen(verdict, [report, ...afterPass]), Math.max(passLinesMin, passLines - above));
+    printOutcome(
+      passScreen(verdict, { links: [report, ...afterPass] }),
+      Math.max(passLinesMin, passLines - above),
+    );
   } else if (stopped === undefined) printFailure(withOneReport(shown, context.out), title.includes(node));
   else printOutcome(interruptScreen(verdict, [[tryAgainLabel, rerun], report]), interruptLines);
   return verdict;

@@ -53,7 +53,7 @@ export class VerifyResult {
     }));
     const end =
       screen === undefined
-        ? outcomeLines(passScreen(verdict, Object.entries({ node, report })), passLines - 2)
+        ? outcomeLines(passScreen(verdict, { links: Object.entries({ node, report }) }), passLines - 2)
         : [renderScreen(screen)];
     this.#report = [...stages.map((stage) => stageLine(stage)), '', ...end].join('\n');
   }
