@@ -115,6 +115,7 @@ test('verify stores its files with the reports, and its summary has the failure'
   expect(exitCode).toBe(1);
   expect(summary).toMatch(/^ +FAIL /m);
   expect(readdirSync(outputs.reports ?? '').toSorted()).toEqual([
+    '.exit-code.json',
     expect.stringMatching(/-verify$/),
     'api',
     'junit.xml',

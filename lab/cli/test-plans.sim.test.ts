@@ -48,7 +48,7 @@ async function runAll(files: typeof plans, isInterrupted = false) {
       });
       const info = { runId: 'run', cluster: 'sim', node: 'a node', command: 'raft-lab' } as const;
       runs.push(await folder());
-      if (isInterrupted) interrupt.abort();
+      if (isInterrupted && runs.length === 2) interrupt.abort();
       const place = { directory: runs.at(-1) ?? '', durationsMs: { start: 0, run: 0 } };
       return checkRun({ plan, history, messages }, { ...info, ...place });
     },

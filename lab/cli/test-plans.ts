@@ -2,15 +2,15 @@
 import { statSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { totalMs } from '../results/report/run-info.ts';
 import { asOneCheck, screenOf } from '../stages/findings.ts';
 import { EvidenceCopies } from '../stages/report/evidence-copies.ts';
 import { writeVerifyReport } from '../stages/report/write-verify-report.ts';
 import { exitCodeOf, outcomeOf, type StageResult } from '../stages/result.ts';
 import type { CheckedRun } from '../stages/run-result.ts';
-import { verdictOf, type EndedStage, type VerifyOutcome } from '../stages/run-stages.ts';
+import { runStages, verdictOf, type EndedStage, type VerifyOutcome } from '../stages/run-stages.ts';
 import { verdictWord } from '../stages/stage-lines.ts';
-import { removeStageReports, summaryFile, verifyFile, writeCiReports } from '../stages/stage-reports.ts';
+import { removeStageReports, summaryFile, verifyFile, writeCallReports } from '../stages/stage-reports.ts';
+import type { Stage } from '../stages/stage.ts';
 import { usage } from '../support/lab-error.ts';
 
 interface PlanRunner<File> {
@@ -47,56 +47,65 @@ export async function testPlans<File extends { readonly file: string }>(
   plans: readonly File[],
   runner: PlanRunner<File>,
 ): Promise<number> {
+  const { node, out, signal } = runner;
   const stages = plans.map(({ file }) => notRun(file));
-  // The reports are current after each run, so those of a killed job name the files that did not run.
+  const copies = new EvidenceCopies();
+  // The reports are current before each run, so those of a killed job name the files that did not run.
   const writeReports = async (): Promise<void> => {
     // A file with separate clocks has written a page with only its own verdict.
-    await rm(join(runner.out, verifyFile), { force: true });
-    await writeCiReports(runner.out, runner.node, verdictOf(stages), { suite: 'raft-lab test' });
+    await rm(join(out, verifyFile), { force: true });
+    await writeCallReports(out, node, verdictOf(stages), { suite: 'raft-lab test' });
   };
-  const copies = new EvidenceCopies();
-  await removeStageReports(runner.out);
-  await writeReports();
-  for (const [at, planFile] of plans.entries()) {
-    if (runner.signal.aborted) break;
-    runner.logLine(`${at === 0 ? '' : '\n'}Plan ${at + 1} of ${plans.length}: ${planFile.file}`);
-    const stage = ended(planFile.file, await runner.run(planFile));
-    stages[at] = stage;
+  const stageOf = (planFile: File, at: number): Stage => ({
+    name: planFile.file,
+    isFile: true,
+    async run() {
+      await writeReports();
+      runner.logLine(`${at === 0 ? '' : '\n'}Plan ${at + 1} of ${plans.length}: ${planFile.file}`);
+      return asOneTest(planFile.file, await runner.run(planFile));
+    },
+  });
+  const onEnd = ({ name }: Stage, stage: EndedStage | undefined): void => {
+    if (stage === undefined) return;
+    stages[plans.findIndex(({ file }) => file === name)] = stage;
     copies.add(stage);
-    if (outcomeOf(stage) === 'failed') runner.logLine(`${stage.name} failed: ${screenOf(stage)?.headline}`);
-    await writeReports();
-  }
-  await writeVerifyReport(runner.out, runner.node, verdictOf(stages), copies);
+    if (outcomeOf(stage) === 'failed') runner.logLine(`${name} failed: ${screenOf(stage)?.headline}`);
+  };
+  await removeStageReports(out);
+  await runStages(
+    plans.map((planFile, at) => [stageOf(planFile, at)]),
+    { out, signal },
+    { onEnd },
+  );
+  await writeReports();
+  await writeVerifyReport(out, node, verdictOf(stages), copies);
   const width = Math.max(...plans.map(({ file }) => file.length));
   const lineOf = (stage: EndedStage): string =>
     `${verdictWord(exitCodeOf(stage)).padEnd(9)}  ${stage.name.padEnd(width)}  ${stage.summary}`;
   const passed = stages.filter((stage) => exitCodeOf(stage) === 0).length;
   runner.logLine(
-    runner.signal.aborted
-      ? `${passed} of ${plans.length} files had passed: ${join(runner.out, summaryFile)}`
+    signal.aborted
+      ? `${passed} of ${plans.length} files had passed: ${join(out, summaryFile)}`
       : ['', ...stages.map(lineOf)].join('\n'),
   );
   return verdictOf(stages).exitCode;
 }
 
 function notRun(name: string): EndedStage {
-  const skip = { reason: 'the command ended before this file', remedy: 'Run it again.' };
+  const skip = { reason: 'the command ended before this file had a verdict', remedy: 'Run it again.' };
   const check = { name, outcome: 'skipped', cause: 'no-evidence', isRequired: true, ...skip } as const;
   return { name, ms: 0, summary: 'not run', checks: [check], evidence: undefined };
 }
 
-function ended(name: string, result: StageResult<CheckedRun> | VerifyOutcome): EndedStage {
+function asOneTest(name: string, result: StageResult<CheckedRun> | VerifyOutcome): StageResult {
   if ('stages' in result) {
     const [stage = notRun(name)] = result.stages;
-    return { ...stage, name, checks: [asOneCheck(name, stage.checks)] };
+    // A simulation error concerns only its own file.
+    return { ...stage, checks: [asOneCheck(name, stage.checks)], blocks: false };
   }
   const { checks, untested, evidence } = result;
-  const { directory, durationsMs } = evidence.info;
-  const ms = totalMs(durationsMs);
   return {
-    name,
-    ms,
-    summary: directory,
+    summary: evidence.info.directory,
     checks: [asOneCheck(name, checks)],
     untested,
     evidence: undefined,

@@ -1,4 +1,4 @@
-/** Runs stages, and derives the verdict of all of them. After a failure, only those in virtual time still run. */
+/** Runs stages, and derives the verdict of all of them. After a failure, only files and those in virtual time still run. */
 import { worstExitCode, type ExitCode } from '../check/exit-code.ts';
 import { describeOutages, type Outage } from '../check/facts/outage.ts';
 import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
@@ -68,7 +68,7 @@ export async function runStages(
   const outages: (Outage | undefined)[] = [];
   const onClusterInterrupted = (outage: Outage | undefined): void => void outages.push(outage);
   for await (const group of groups) {
-    if (stages.some(endsAll) && !group.every(({ isVirtual }) => isVirtual)) continue;
+    if (stages.some(endsAll) && !group.every(({ isVirtual, isFile }) => isVirtual ?? isFile)) continue;
     const informed = { ...context, onClusterInterrupted, findings: distinctFindings(stages) };
     if (group.some(({ isNeeded }) => isNeeded?.(informed) === false)) continue;
     const ended = await runGroup(group, informed, observer, stopped);
@@ -186,7 +186,7 @@ async function runStage(
       return undefined;
     }
     if (error instanceof StageError) result = error.resultOf(name);
-    else if (error.code === 'usage') throw thrown;
+    else if (error.code === 'usage' || stage.isFile === true) throw thrown;
     else result = { ...inconclusiveStage(name, 'lab', error.message), blocks: true };
   }
   // Ctrl-C during the search for a reproducer ends only that search.

@@ -8,6 +8,7 @@ import { scenarioLines } from '../results/report/scenario-table.ts';
 import { skipLines } from '../results/report/skips.ts';
 import { removeLabFiles } from '../support/lab-files.ts';
 import { replaceFile } from '../support/replace-file.ts';
+import { exitCodeFile } from '../support/results-folder.ts';
 import { screenOfFinding } from './findings.ts';
 import { outcomeOf, passedRun, reportedNotes, skippedChecks } from './result.ts';
 import type { VerifyOutcome } from './run-stages.ts';
@@ -22,7 +23,7 @@ export const failureFile = 'failure.html';
 
 /** Keeps the reports of an earlier call from being mistaken for those of a call that ends with an error. */
 export async function removeStageReports(folder: string): Promise<void> {
-  for (const file of [junitFile, summaryFile, verifyFile, findingsFile, failureFile])
+  for (const file of [junitFile, summaryFile, verifyFile, findingsFile, failureFile, exitCodeFile])
     await removeLabFiles(join(folder, file));
 }
 
@@ -46,6 +47,15 @@ export async function writeCiReports(
   const properties = { ...(format?.properties ?? { node }), headline: verdictHeadline(verdict) };
   await replaceFile(join(folder, junitFile), toJunit(verdict, { ...format, properties }));
   await replaceFile(join(folder, summaryFile), toMarkdown(node, verdict));
+}
+
+/** Writes the same into the results folder itself, with the exit code, from which a later call tells a pass. */
+export async function writeCallReports(
+  ...[out, node, verdict, format]: Parameters<typeof writeCiReports>
+): Promise<void> {
+  // The exit code comes first, so that a killed call leaves no pass beside the code of an earlier failure.
+  await replaceFile(join(out, exitCodeFile), `${JSON.stringify({ exitCode: verdict.exitCode })}\n`);
+  await writeCiReports(out, node, verdict, format);
 }
 
 export function toMarkdown(node: string, verdict: VerifyOutcome): string {

@@ -48,6 +48,8 @@ export interface Stage {
   readonly savedAs?: readonly string[];
   /** Set if the stage runs in virtual time. It then runs even after a failure, because it may find a worse bug. */
   readonly isVirtual?: boolean;
+  /** Set if the stage is one of several files. It runs even after a failure, and its error ends the command. */
+  readonly isFile?: boolean;
   /** A stage that the earlier findings give nothing to do is not shown. */
   readonly isNeeded?: (context: StageContext) => boolean;
   /** @param seed the seed with which the stage failed in an earlier call */

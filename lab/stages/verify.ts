@@ -13,7 +13,7 @@ import {
   findingsFile,
   removeStageReports,
   verifyFile,
-  writeCiReports,
+  writeCallReports,
   writeFailurePage,
 } from './stage-reports.ts';
 import type { StageContext } from './stage.ts';
@@ -63,7 +63,7 @@ export async function verifyStages(
   // A step that was found to be unfinished before an interrupt keeps its screen.
   const stopped = shown?.headline === ended.screen?.headline ? ended.stopped : undefined;
   const verdict = { ...ended, screen, stopped };
-  await writeCiReports(out, description, verdict);
+  await writeCallReports(out, description, verdict);
   await writeVerifyReport(out, description, verdict, copies);
   return verdict;
 }

@@ -26,7 +26,7 @@ const kinds: readonly (readonly [path: RegExp, content: RegExp | typeof besideRe
   [/\/(?:report|verify|findings|failure|api|rules|step-[\d.]+)\.html$/, signatures.page],
   [/\/junit\.xml$/, signatures.junit],
   [/\/summary\.md$/, signatures.summary],
-  [/\/(?:api|rules)\.json$/, /^\{\s*"exitCode"/],
+  [/\/(?:api|rules|\.exit-code)\.json$/, /^\{\s*"exitCode"/],
   [/\/verify\.json$/, /^\{\s*"verdict"/],
   [/\/steps\.json$/, /^\{(?:"(?:[^"\\]|\\.)*":\{(?:\}|"[^"]+":"(?:passed|skipped)")|\})/],
   [/\/node\.json$/, /^\{\s*"version": ?\d+,\s*"cluster"/],
@@ -61,7 +61,7 @@ export async function headOf(file: string): Promise<string | undefined> {
 /** `in the way` is a user's file or folder under a name that the lab writes. */
 type Ownership = 'absent' | 'lab' | 'user' | 'in the way';
 
-async function ownershipOf(path: string): Promise<Ownership> {
+export async function ownershipOf(path: string): Promise<Ownership> {
   const stats = await lstat(path).catch(() => undefined);
   if (stats === undefined) return 'absent';
   const absolute = resolve(path);

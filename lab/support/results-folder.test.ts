@@ -80,6 +80,7 @@ test("a removal spares a user's files, and follows no link", async () => {
 test('old passes are removed, and failures, dated folders and inputs stay', async () => {
   const stay = {
     'conformance/summary.md': fail,
+    'conformance/rules.json': '{\n  "exitCode": 1\n}',
     'crash-points/summary.md': pass,
     [`${run}/summary.md`]: pass,
   };
@@ -105,15 +106,15 @@ test.each([true, false])(
   },
 );
 
-const junitOf = (tests: number, skipped: number) =>
-  `<?xml version="1.0"?>\n<testsuites name="raft-lab" tests="${tests}" failures="0" errors="0" skipped="${skipped}">`;
-
 test.each([
-  [{ 'junit.xml': junitOf(2, 1) }, 0],
-  [{ 'junit.xml': junitOf(1, 1) }, 1],
-  [{ 'junit.xml': junitOf(2, 1), 'summary.md': '## UNDECIDED: a node\n' }, 2],
-])('reports without a failure are removed only if they are a pass: %j', async (files, left) => {
-  await using out = await folderWith(files);
+  ['a failure', { '.exit-code.json': '{"exitCode":1}' }, ['.exit-code.json', 'summary.md']],
+  ['an undecided call', { '.exit-code.json': '{"exitCode":3}' }, ['.exit-code.json', 'summary.md']],
+  ['a pass', { '.exit-code.json': '{"exitCode":0}' }, []],
+  ['expected failures', { 'rules.json': '{"exitCode":1,"expectedFailures":{"exitCode":0}}' }, []],
+  ['a truncated record', { '.exit-code.json': '{"exitCode":1' }, []],
+  ["only a user's file", { 'results.json': '{"exitCode":1}' }, ['results.json']],
+])('the recorded exit code decides whether reports stay, and not their text: %s', async (_, files, left) => {
+  await using out = await folderWith({ ...files, 'summary.md': fail });
   await removeOldPasses(out.path);
-  expect(await filesIn(out.path)).toHaveLength(left);
+  expect(await filesIn(out.path)).toEqual(left);
 });

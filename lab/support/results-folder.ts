@@ -1,15 +1,20 @@
 /** The entries of a results folder that each call writes again. A dated folder is new, and so replaces nothing. */
-import { readdir, rename, rm, stat } from 'node:fs/promises';
+import { readdir, readFile, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { contentsOf, datedName, headOf, isRunLink, removeLabFiles, signatures } from './lab-files.ts';
+import * as z from 'zod';
+import { contentsOf, datedName, headOf, isRunLink, ownershipOf, removeLabFiles } from './lab-files.ts';
+import { parseJson } from './parse-json.ts';
 
 export const latestLink = 'latest';
+/** The exit code of the call whose reports are in the results folder itself. */
+export const exitCodeFile = '.exit-code.json';
 
 const stageFolder =
   /^(?:api|conformance|crash-points|scenarios|aimed|search|course-tests|adapter-check|earlier-steps|later-items|last-failures|rules)$/;
 /** The rest of the name is that of a reproducer, or of a test that uses the testkit. */
 const namedFolder = /^(?:replay|rules)-/;
-const topFile = /^(?:(?:verify|findings|failure)\.html|junit\.xml|summary\.md|step(?:s|-.*)\.json)$/;
+const topFile =
+  /^(?:(?:verify|findings|failure)\.html|junit\.xml|summary\.md|\.exit-code\.json|step(?:s|-.*)\.json)$/;
 
 const namesIn = (folder: string): Promise<string[]> => readdir(folder).catch(() => []);
 const isFolder = async (path: string): Promise<boolean> =>
@@ -56,26 +61,31 @@ const reports = [
   'rules.json',
   'api.html',
   'api.json',
+  exitCodeFile,
 ];
 
-/** The first of these files that the lab has written decides. JUnit is last, because it cannot say that a call was undecided. */
-const passes = [
-  ['summary.md', signatures.summary, /^## PASS: /],
-  ['verify.html', signatures.page, /<title>pass/],
-  ['junit.xml', signatures.junit, /<testsuites [^>]*tests="(\d+)" failures="0" errors="0"(?! skipped="\1")/],
-] as const;
+/** The files in which a call, a stage and a run record their exit code. */
+const records = [exitCodeFile, 'rules.json', 'api.json', 'results.json'];
+const outcome = z.object({ exitCode: z.int() });
+/** The exit code of a run or a stage counts expected failures too, but its reports do not. */
+const record = outcome.extend({ expectedFailures: outcome.nullish() });
 
-async function reportsPass(folder: string): Promise<boolean> {
-  for (const [name, own, pass] of passes) {
-    const head = (await headOf(join(folder, name))) ?? '';
-    if (own.test(head)) return pass.test(head);
-  }
-  return false;
+/** Reports count as a pass unless the lab has recorded another exit code beside them. */
+async function mayShowPass(folder: string): Promise<boolean> {
+  const ownFile = async (names: readonly string[]): Promise<string | undefined> => {
+    for (const path of names.map((name) => join(folder, name)))
+      if ((await ownershipOf(path)) === 'lab') return path;
+    return undefined;
+  };
+  const file = await ownFile(records);
+  if (file === undefined) return (await ownFile(reports)) !== undefined;
+  const { data } = record.safeParse(parseJson(await readFile(file, 'utf8')));
+  return ((data?.expectedFailures ?? data)?.exitCode ?? 0) === 0;
 }
 
-/** Removes the reports of a call or a stage if the verdict is a pass. */
+/** Removes the reports of a call or a stage unless they are known to show no pass. */
 export async function removePass(folder: string): Promise<void> {
-  if (await reportsPass(folder)) for (const name of reports) await removeLabFiles(join(folder, name));
+  if (await mayShowPass(folder)) for (const name of reports) await removeLabFiles(join(folder, name));
 }
 
 /**
@@ -91,5 +101,5 @@ export async function removeOldPasses(
   for (const name of await namesIn(out))
     if (stageFolder.test(name) && !isInput(join(out, name))) await removeOldPasses(join(out, name), isInput);
   const latest = join(out, latestLink);
-  if (!isInput(latest) && (await reportsPass(latest))) await removeLatest(out);
+  if (!isInput(latest) && (await mayShowPass(latest))) await removeLatest(out);
 }
