@@ -1,8 +1,9 @@
 /** Searches seeds in this thread for a given CPU time, which a busy machine does not change. */
 import type { Simulator } from '../../lab/sim/simulator/simulator.ts';
+import type { StageResult } from '../../lab/stages/result.ts';
 import { searchRuns } from '../../lab/stages/search/search-runs.ts';
 import type { Searcher } from '../../lab/stages/search/search.ts';
-import type { SearchResult } from '../../lab/stages/search/tally.ts';
+import type { SearchEvidence } from '../../lab/stages/search/tally.ts';
 import { memoryTestbed } from '../../lab/teach/stages/memory-testbed.ts';
 import { requireHost } from '../../lab/stages/testbed/testbed.ts';
 
@@ -16,7 +17,7 @@ export async function searchForCpuTime(
   simulator: Simulator,
   firstSeed: number,
   secondsMax: number,
-): Promise<SearchResult & { readonly seconds: number }> {
+): Promise<StageResult<SearchEvidence> & { readonly seconds: number }> {
   const [began, timeUp] = [cpuSeconds(), new AbortController()];
   let seconds = 0;
   const context = { out: '', signal: new AbortController().signal };

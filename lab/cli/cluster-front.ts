@@ -6,14 +6,10 @@ import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { requireSize } from '../hosts/cluster-size.ts';
 import { openResultsFolder } from '../hosts/project/own-folders.ts';
 import { buildNode } from '../prepare/build-node.ts';
-import {
-  clusterStage,
-  runsCopies,
-  type ClusterResult,
-  type ClusterRun,
-} from '../stages/cluster/cluster-stage.ts';
+import { clusterStage, runsCopies, type ClusterRun } from '../stages/cluster/cluster-stage.ts';
 import type { RunWatcher } from '../stages/cluster/run-watcher.ts';
-import { exitCodeOf } from '../stages/result.ts';
+import type { ClusterEvidence } from '../stages/open-run.ts';
+import { exitCodeOf, type StageResult } from '../stages/result.ts';
 import type { StageContext } from '../stages/stage.ts';
 import { messageOf } from '../support/lab-error.ts';
 import { openExpectedFailures } from './expected-failures.ts';
@@ -50,7 +46,7 @@ export class ClusterFront implements Disposable {
   }
 
   /** @param isQuietIfPassed whether the summary is left out if the run passes */
-  async run(planned: ClusterRun, isQuietIfPassed = false): Promise<ClusterResult> {
+  async run(planned: ClusterRun, isQuietIfPassed = false): Promise<StageResult<ClusterEvidence>> {
     const { json, keepGoing, firstPort, shrink: shrinks } = this.#flags;
     // The user can still restart with other flags.
     for (const note of planned.notes ?? []) logLine(note);

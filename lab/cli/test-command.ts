@@ -14,11 +14,12 @@ import {
 import { isScenarioFile } from '../formats/plan/scenario/scenario-file.ts';
 import { findNode } from '../prepare/find-node.ts';
 import { openResultsFolder } from '../hosts/project/own-folders.ts';
-import type { ClusterResult, ClusterRun } from '../stages/cluster/cluster-stage.ts';
+import type { ClusterRun } from '../stages/cluster/cluster-stage.ts';
 import { defaultRun } from '../stages/cluster/plan-request.ts';
 import { basePlan, generatedRun, manualRun, runOfFile, type WantedRun } from '../stages/cluster/plan-run.ts';
 import { repeatRuns } from '../stages/cluster/repeat-runs.ts';
-import { exitCodeOf } from '../stages/result.ts';
+import type { ClusterEvidence } from '../stages/open-run.ts';
+import { exitCodeOf, type StageResult } from '../stages/result.ts';
 import type { VerifyOutcome } from '../stages/run-stages.ts';
 import { defaultSearchMs } from '../stages/search/search.ts';
 import { usage } from '../support/lab-error.ts';
@@ -175,9 +176,9 @@ async function search(spec: NodeSpec, options: TestOptions, wanted: WantedRun): 
   const { seed: firstSeed = randomSeed(), for: ms, json } = options;
   // On a terminal, the summaries of passed runs would push a later failure off the screen.
   const isQuietIfPassed = process.stdout.isTTY && !json;
-  const shown: { runs: number; last?: ClusterResult } = { runs: 0 };
+  const shown: { runs: number; last?: StageResult<ClusterEvidence> } = { runs: 0 };
   using front = new ClusterFront(spec, options);
-  const runSeed = async (seed: number, leftMs: number): Promise<ClusterResult> => {
+  const runSeed = async (seed: number, leftMs: number): Promise<StageResult<ClusterEvidence>> => {
     shown.runs += 1;
     logLine(`Run ${shown.runs}, with ${Math.max(0, Math.round(leftMs / 1_000))} s of the search left`);
     return (shown.last = await front.run(await generatedRun(spec, { ...wanted, seed }), isQuietIfPassed));
@@ -198,7 +199,7 @@ async function testFiles(
 ): Promise<number> {
   using front = new ClusterFront(spec, options);
   const { signal } = front;
-  const run = (each: PlanFile | ClockedFile): Promise<ClusterResult | VerifyOutcome> =>
+  const run = (each: PlanFile | ClockedFile): Promise<StageResult<ClusterEvidence> | VerifyOutcome> =>
     'plan' in each ? front.run(each) : runClockedFile(each, options, signal);
   const [first] = plans;
   if (first !== undefined && plans.length === 1) {

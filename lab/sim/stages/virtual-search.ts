@@ -7,11 +7,11 @@ import { seedResult, type SeedResult } from '../simulator/seed-result.ts';
 import type { SimulationRequest, Simulator } from '../simulator/simulator.ts';
 import { countOf } from '../../support/count-of.ts';
 import { harmlessRules } from '../../stages/findings.ts';
-import { skippedStage } from '../../stages/result.ts';
+import { skippedStage, type StageResult } from '../../stages/result.ts';
 import { expectedFlag, type StageContext } from '../../stages/stage.ts';
 import { searchMs, type Search, type Searcher, type SeedRun } from '../../stages/search/search.ts';
 import { simulatedRunStage, type Simulation } from './simulated-run.ts';
-import type { SearchEvidence, SearchResult } from '../../stages/search/tally.ts';
+import type { SearchEvidence } from '../../stages/search/tally.ts';
 
 /** On a slow or busy machine, the default search takes longer, so that a pass still means something. */
 const seedsMin = 10;
@@ -122,7 +122,11 @@ function searchInfo(
   };
 }
 
-function withUnreached(result: SearchResult, search: SearchInfo, remedy: string): SearchResult {
+function withUnreached(
+  result: StageResult<SearchEvidence>,
+  search: SearchInfo,
+  remedy: string,
+): StageResult<SearchEvidence> {
   const { unreached = [], blocks } = search;
   if (unreached.length === 0) return result;
   const reason = `no seed reached ${unreached.length} of the ${blocks} blocks of your code`;

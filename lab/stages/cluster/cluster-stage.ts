@@ -32,14 +32,12 @@ export interface ClusterRun extends RunOptions {
   readonly shrinksFailure?: boolean | undefined;
 }
 
-export type ClusterResult = StageResult<ClusterEvidence>;
-
 /** After an abort, the result is that of the history so far. */
 export async function clusterStage(
   node: BuiltNode,
   context: StageContext,
   { leftOut = [], ...run }: ClusterRun,
-): Promise<ClusterResult> {
+): Promise<StageResult<ClusterEvidence>> {
   const omissions = leftOut.map(
     ({ kinds, reason, remedy }) => `The plan has no ${kinds.join(' and no ')}, because ${reason}. ${remedy}`,
   );
@@ -61,7 +59,10 @@ export function runsCopies({ plan, isOneCluster = false, firstPort, replayed }: 
 }
 
 /** For a caller that has no use for half a run, unless it has failed. */
-export function unlessInterrupted(result: ClusterResult, context: StageContext): ClusterResult {
+export function unlessInterrupted(
+  result: StageResult<ClusterEvidence>,
+  context: StageContext,
+): StageResult<ClusterEvidence> {
   if (outcomeOf(result) === 'failed' || !context.signal.aborted) return result;
   const { outcome, info } = result.evidence;
   context.onClusterInterrupted?.(finalOutage(outcome.history));
@@ -74,7 +75,11 @@ function needsScenario(run: ClusterRun, { shrinks = true }: StageContext): boole
   return savedKindOf(run.plan) === undefined || (shrinks && !runsCopies(run));
 }
 
-async function runOnce(node: BuiltNode, context: StageContext, run: ClusterRun): Promise<ClusterResult> {
+async function runOnce(
+  node: BuiltNode,
+  context: StageContext,
+  run: ClusterRun,
+): Promise<StageResult<ClusterEvidence>> {
   const opened = await openRun(node, context, run);
   const outcome = await runWatched(node, context, run, opened);
   using _ = run.watcher?.onCheck?.();

@@ -1,17 +1,17 @@
 /** The search of `test --for`: the stage `cluster` with one seed after another, until a run does not pass. */
-import { outcomeOf } from '../result.ts';
+import type { ClusterEvidence } from '../open-run.ts';
+import { outcomeOf, type StageResult } from '../result.ts';
 import { clusterSeedRun } from '../search/cluster-search.ts';
 import { searchRuns } from '../search/search-runs.ts';
 import { defaultSearchMs, type Searcher } from '../search/search.ts';
-import type { SearchResult } from '../search/tally.ts';
-import type { ClusterResult } from './cluster-stage.ts';
+import type { SearchEvidence } from '../search/tally.ts';
 
 /** @param ms no run starts after this time. By default, that of `--thorough`. */
 export function repeatRuns(
-  runSeed: (seed: number, leftMs: number) => Promise<ClusterResult>,
+  runSeed: (seed: number, leftMs: number) => Promise<StageResult<ClusterEvidence>>,
   { firstSeed, ms }: { readonly firstSeed: number; readonly ms: number | undefined },
   signal: AbortSignal,
-): Promise<SearchResult> {
+): Promise<StageResult<SearchEvidence>> {
   const unmet = new AbortController();
   const searcher: Searcher = {
     ms: ms ?? defaultSearchMs.thorough,

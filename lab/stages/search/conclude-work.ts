@@ -2,9 +2,9 @@
 import { skippedCheck, type CheckResult } from '../../check/check-result.ts';
 import { describeRequirement } from '../../check/properties/coverage-requirements.ts';
 import { countOf } from '../../support/count-of.ts';
-import { inconclusiveStage, type SearchWork } from '../result.ts';
+import { inconclusiveStage, type SearchWork, type StageResult } from '../result.ts';
 import type { Agenda } from './agenda.ts';
-import type { SearchResult } from './tally.ts';
+import type { SearchEvidence } from './tally.ts';
 
 export interface SearchEnding {
   /** How the clusters ran, such as "one at a time". */
@@ -26,10 +26,10 @@ export function scenarioCounts({ core, outcomes }: Agenda): SearchWork['scenario
 }
 
 export function concludeWork(
-  result: SearchResult,
+  result: StageResult<SearchEvidence>,
   agenda: Agenda,
   { pool, wasCut, whyFew }: SearchEnding,
-): SearchResult {
+): StageResult<SearchEvidence> {
   const { inconclusive } = result.evidence;
   const checks = [...result.checks, ...skipsOf(agenda)];
   const { ran, reached } = scenarioCounts(agenda);

@@ -2,13 +2,14 @@
 import type { CheckResult } from '../../check/check-result.ts';
 import { countOf } from '../../support/count-of.ts';
 import type { ClusterPool } from '../pool/cluster-pool.ts';
+import type { StageResult } from '../result.ts';
 import type { StageContext } from '../stage.ts';
 import type { Agenda } from './agenda.ts';
 import type { ClusterRunner } from './cluster-runner.ts';
 import { concludeWork, scenarioCounts } from './conclude-work.ts';
 import type { Episodes } from './episodes.ts';
 import type { SearchTime } from './search-time.ts';
-import type { SearchResult } from './tally.ts';
+import type { SearchEvidence } from './tally.ts';
 
 interface Parts {
   readonly pool: ClusterPool;
@@ -52,7 +53,7 @@ export class SearchReporter {
     );
   }
 
-  annotate(result: SearchResult): SearchResult {
+  annotate(result: StageResult<SearchEvidence>): StageResult<SearchEvidence> {
     const { pool, runner, episodes, time } = this.#parts;
     const { agenda, started: clusters } = runner;
     if (agenda === undefined) return result;
@@ -73,7 +74,7 @@ export class SearchReporter {
     };
   }
 
-  #conclude(result: SearchResult, agenda: Agenda): SearchResult {
+  #conclude(result: StageResult<SearchEvidence>, agenda: Agenda): StageResult<SearchEvidence> {
     const { pool, time } = this.#parts;
     const howMany =
       pool.isSerial || pool.peak === 1 ? 'one at a time' : `on up to ${pool.peak} clusters at once`;

@@ -6,13 +6,13 @@ import { findingsIn, withRunFindings } from '../findings.ts';
 import type { StageResult } from '../result.ts';
 import type { CheckedRun } from '../run-result.ts';
 import type { Search, Searcher, SeedRun } from './search.ts';
-import { addRun, concludeSearch, emptyTally, type SearchEvidence, type SearchResult } from './tally.ts';
+import { addRun, concludeSearch, emptyTally, type SearchEvidence } from './tally.ts';
 
 export async function searchRuns(
   searcher: Searcher,
   { seeds, workMax, kindOf = searcher.kindOf, stopsAtLimit }: Search,
   signal: AbortSignal,
-): Promise<SearchResult> {
+): Promise<StageResult<SearchEvidence>> {
   using _ = { [Symbol.dispose]: () => searcher.release?.() };
   let tally: SearchEvidence = emptyTally;
   const failed = new Map<string | undefined, SeedRun>();

@@ -5,18 +5,18 @@ import { afterAll, describe, expect, test } from '@jest/globals';
 import { skippedCheck } from '../../check/check-result.ts';
 import { nodeSpec } from '../../cluster/node-spec.ts';
 import { readNodeRecord } from '../../results/run-store/node-record.ts';
-import { countExpected, exitCodeOf, skippedChecks } from '../result.ts';
+import { countExpected, exitCodeOf, skippedChecks, type StageResult } from '../result.ts';
 import type { StageContext } from '../stage.ts';
 import { buildTestbed } from '../../prepare/build-testbed.ts';
 import { searchStage } from './search-stage.ts';
-import { addRun, concludeSearch, emptyTally, type SearchResult } from './tally.ts';
+import { addRun, concludeSearch, emptyTally, type SearchEvidence } from './tally.ts';
 
 const out = mkdtempSync(join(tmpdir(), 'raft-lab-search-'));
 afterAll(() => rmSync(out, { recursive: true }));
 const context: StageContext = { out, signal: new AbortController().signal };
 
 describe('inconclusive runs', () => {
-  const resultOf = (...doubts: (string | undefined)[]): SearchResult =>
+  const resultOf = (...doubts: (string | undefined)[]): StageResult<SearchEvidence> =>
     concludeSearch(
       doubts.reduce(
         (tally, doubt, seed) => addRun(tally, { seed, doubt, examined: { operations: 5 }, expected: [] }),

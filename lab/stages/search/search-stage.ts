@@ -1,19 +1,19 @@
 /** The stage `search`: runs one generated plan after another, until a run fails or the budget is spent. */
 import { compareFailures } from '../../check/expected/expected-failures.ts';
-import { exitCodeOf, outcomeOf, skippedStage } from '../result.ts';
+import { exitCodeOf, outcomeOf, skippedStage, type StageResult } from '../result.ts';
 import type { Purpose } from '../selection/selected-plan.ts';
 import { interrupted, type StageContext } from '../stage.ts';
 import { hostFor, isHost, type Testbed } from '../testbed/testbed.ts';
 import { searchRuns } from './search-runs.ts';
 import type { Search } from './search.ts';
-import { emptyTally, type SearchResult } from './tally.ts';
+import { emptyTally, type SearchEvidence } from './tally.ts';
 
 export async function searchStage(
   testbed: Testbed,
   context: StageContext,
   search: Search,
   purpose: Purpose = {},
-): Promise<SearchResult> {
+): Promise<StageResult<SearchEvidence>> {
   const { signal } = context;
   const host = hostFor(testbed, { ...purpose, kind: 'search', isOptional: search.isOptional });
   if (!isHost(host)) return { ...skippedStage('search', 'machine', host), evidence: emptyTally };

@@ -7,7 +7,7 @@ import type { SeedVerdict } from './seed-verdict.ts';
 import type { StageResult } from '../result.ts';
 import type { CheckedRun } from '../run-result.ts';
 import type { StageContext } from '../stage.ts';
-import type { SearchEvidence, SearchResult } from './tally.ts';
+import type { SearchEvidence } from './tally.ts';
 
 export interface Search {
   readonly shape?: PlanShape;
@@ -80,7 +80,7 @@ export interface Searcher
   /** Called for an error that ends the search after a failure, which is reported all the same. */
   onError?(error: unknown): void;
   /** Adds what the host knows about the search. */
-  annotate?(result: SearchResult): SearchResult;
+  annotate?(result: StageResult<SearchEvidence>): StageResult<SearchEvidence>;
   /** Called after the last run. */
   close?(): Promise<void>;
   /** Called after the last report. */

@@ -28,8 +28,6 @@ export interface SearchEvidence {
   readonly runs: readonly CheckedRun[];
 }
 
-export type SearchResult = StageResult<SearchEvidence>;
-
 /** A run that found no new failure. */
 interface CountedRun extends Pick<SearchEvidence, 'examined' | 'gaps' | 'skippedDiskFaults'> {
   readonly seed: number;
@@ -78,7 +76,7 @@ function commonGaps(some: Gaps | undefined, others: Gaps | undefined): Gaps | un
 }
 
 /** Returns the result of a search in which no run failed. Inconclusive runs are listed as not tested. */
-export function concludeSearch(tally: SearchEvidence, unit = 'seed'): SearchResult {
+export function concludeSearch(tally: SearchEvidence, unit = 'seed'): StageResult<SearchEvidence> {
   const { passed, inconclusive, expected, skippedFaults = [], skippedDiskFaults, gaps } = tally;
   const [doubt] = inconclusive;
   const others: CheckResult[] = [

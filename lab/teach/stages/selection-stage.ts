@@ -8,10 +8,10 @@ import type { ConformanceEvidence } from '../../conformance/stages/evidence.ts';
 import type { ApiEvidence, ApiOptions } from '../../conformance/api/examination.ts';
 import { isUnmet, skippedStage, type StageResult } from '../../stages/result.ts';
 import { searchStage } from '../../stages/search/search-stage.ts';
-import type { SearchResult } from '../../stages/search/tally.ts';
 import { untestedOf } from '../../stages/stage-lines.ts';
 import { featureSkip, type StageContext } from '../../stages/stage.ts';
 import type { SimTestbed } from '../../sim/stages/sim-testbed.ts';
+import type { SearchEvidence } from '../../stages/search/tally.ts';
 import { planStage, type PlanEvidence, type PlanStageOptions } from '../../stages/selection/plan-stage.ts';
 import type { Selection } from './selection.ts';
 
@@ -32,7 +32,7 @@ export interface SelectionEvidence {
   missing?: readonly string[];
   api?: StageResult<ApiEvidence>;
   cases?: StageResult<ConformanceEvidence>;
-  search?: SearchResult;
+  search?: StageResult<SearchEvidence>;
   /** The run of the last plan. */
   run?: StageResult<PlanEvidence>;
 }

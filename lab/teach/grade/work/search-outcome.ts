@@ -1,7 +1,7 @@
 /** Converts the result of the stage `search` into an outcome, with the first run of each kind of failure. */
 import type { SimTestbed } from '../../../sim/stages/sim-testbed.ts';
-import { outcomeOf } from '../../../stages/result.ts';
-import type { SearchResult } from '../../../stages/search/tally.ts';
+import { outcomeOf, type StageResult } from '../../../stages/result.ts';
+import type { SearchEvidence } from '../../../stages/search/tally.ts';
 import { simulatorIn } from '../../../stages/testbed/testbed.ts';
 import { clockFields, inconclusiveOutcome, noEvidence, type JobOutcome } from './job-outcome.ts';
 import { violationsOf } from './judge-item.ts';
@@ -12,7 +12,11 @@ export function withoutSearch(testbed: SimTestbed, reason: string): JobOutcome {
   return { verdict: 'skipped', skipped, ...noEvidence, ...clockFields(simulatorIn(testbed), true) };
 }
 
-export function searchOutcome(stage: SearchResult, testbed: SimTestbed, seeds: number): JobOutcome {
+export function searchOutcome(
+  stage: StageResult<SearchEvidence>,
+  testbed: SimTestbed,
+  seeds: number,
+): JobOutcome {
   const about = { ...noEvidence, ...clockFields(simulatorIn(testbed), true) };
   const { runs, passed, inconclusive } = stage.evidence;
   switch (outcomeOf(stage)) {
