@@ -81,11 +81,11 @@ export async function testMutant(mutant: NamedMutant) {
     mutant,
     /** The failed test cases in the order of the report, each with the Raft rule that the mutant violated. */
     failures: findings
-      .flatMap(({ evidence, others }) => [evidence, ...others])
+      .flatMap(({ clearest, others }) => [clearest, ...others])
       .map(({ testCase, rule }) => ({ testCase, rule })),
     findings: findings.length,
     /** The advisory test cases that the mutant failed. The suite reports these as hints, not as failures. */
-    hints: results.flatMap(({ outcome, testCase }) => (outcome === 'advice' ? testCase.name : [])),
+    hints: results.flatMap(({ advice, name }) => (advice === undefined ? [] : name)),
   };
 }
 

@@ -15,6 +15,7 @@ import { renderFailure } from '../../lab/results/report/render-failure.ts';
 import { NodeNotTestable } from '../../lab/conformance/fixture/node-not-testable.ts';
 import { failedCases } from '../../lab/conformance/fixture/suite-result.ts';
 import { buildNode } from '../../lab/prepare/build-node.ts';
+import { labelOf } from '../../lab/stages/checks/reported-check.ts';
 import { casesOf } from '../variants/variant-campaign.ts';
 import { requireFakePeers, runCases } from '../../lab/conformance/stages/run-cases.ts';
 import { testbedOf } from '../../lab/stages/testbed/testbed-of.ts';
@@ -135,7 +136,7 @@ async function runRound({ name, cases, ...choice }: CorrectNode, round: number):
     node: name,
     round,
     seconds: Math.round(ms / 1_000),
-    passed: results.filter(({ outcome }) => outcome === 'passed').length,
+    passed: results.filter((result) => labelOf(result) === 'passed').length,
     falsePositive: failedCases(results)
       .map((result) => renderFailure(caseScreen(result)))
       .join('\n'),

@@ -74,7 +74,7 @@ export async function checkCombination(
   }
   return {
     seed: trial.seed,
-    outcomes: results.map(({ name, outcome }) => [name, outcome]),
+    outcomes: results.map(({ name, outcome, advice }) => [name, advice === undefined ? outcome : 'advice']),
     accusations,
   };
 }

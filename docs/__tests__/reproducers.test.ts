@@ -6,6 +6,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { labelOf } from '../../lab/stages/checks/reported-check.ts';
 import { mutantNamed } from '../../lab/support/mutants.ts';
 import { simulatedSingleNode } from '../../lab/sim/conformance.ts';
 import { readReproducer } from '../../lab/conformance/reproducer/reproducer.ts';
@@ -28,7 +29,7 @@ test('each example reproduces its own violation and no other', async () => {
     for (const mutant of ['always-truncates', 'stale-reads', 'never-truncates', undefined]) {
       const node = { seed: 1, mutant: mutant === undefined ? undefined : mutantNamed(mutant) };
       const result = await replayOn({ open: simulatedSingleNode(node) }, reproducer, { times: 1 });
-      if (result.outcome !== 'passed')
+      if (labelOf(result) !== 'passed')
         found.push(`${mutant}: ${'rule' in result ? result.rule : result.outcome}`);
     }
   }

@@ -7,9 +7,11 @@ import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
 import { allCases } from '../../lab/conformance/cases/all-cases.ts';
 import { findingsOf } from '../../lab/conformance/fixture/findings.ts';
-import type { CaseResult } from '../../lab/conformance/fixture/case-result.ts';
+import { withTranscript, type CaseResult } from '../../lab/conformance/fixture/case-result.ts';
+import { noTranscript } from '../../lab/conformance/harness/transcript-line.ts';
 import { unsupportedDesign } from '../../lab/formats/history/limits.ts';
 import { searchPlan } from '../../lab/formats/plan/generate/plan-shape.ts';
+import { labelOf } from '../../lab/stages/checks/reported-check.ts';
 import { gradedCases } from '../../lab/teach/grade/testdata/graded-cases.ts';
 import type { BuiltNode } from '../../lab/hosts/choose-cluster.ts';
 import { buildCourseWasm } from '../../lab/teach/raftgo/build-wasm.ts';
@@ -45,7 +47,7 @@ describeWithWasm()('a solution', () => {
     const [result] = await Promise.all(
       cases.map(programCases(programWith(names), new AbortController().signal, locate)),
     );
-    if (result !== undefined) return { ...result, transcript: [] };
+    if (result !== undefined) return withTranscript(result, noTranscript);
     throw new Error(`${caseName} has no result`);
   }
 
@@ -59,7 +61,7 @@ describeWithWasm()('a solution', () => {
       ['broadcasts-snapshots', 'other-history-discarded'],
     ]),
   )('with %s passes %s', async (names, caseName) => {
-    expect(await resultOf(names, caseName)).toMatchObject({ outcome: 'passed' });
+    expect(labelOf(await resultOf(names, caseName))).toBe('passed');
   });
 
   test.each(
@@ -98,9 +100,7 @@ describeWithWasm()('a solution', () => {
       ['commits-to-log-end', 'commits-known-entries-only'],
     ]),
   )('with %s gets a hint from %s', async (names, caseName) => {
-    expect(await resultOf(names, caseName)).toMatchObject({
-      outcome: 'advice',
-    });
+    expect(labelOf(await resultOf(names, caseName))).toBe('advice');
   });
 
   test.each(
@@ -120,7 +120,7 @@ describeWithWasm()('a solution', () => {
     'with %s is mapped like one that does not guess',
     async (sample) => {
       expect(JSON.parse(loadGoProgram(bytes, { SAMPLES: sample }).traits)).toEqual(JSON.parse(built.traits));
-      expect(await resultOf(sample, 'log-survives-restart')).toMatchObject({ outcome: 'passed' });
+      expect(labelOf(await resultOf(sample, 'log-survives-restart'))).toBe('passed');
     },
   );
 

@@ -6,6 +6,7 @@ import { afterAll, expect, test } from '@jest/globals';
 import type { Judgement } from '../../lab/check/verdict.ts';
 import { allCases } from '../../lab/conformance/cases/all-cases.ts';
 import { searchPlan } from '../../lab/formats/plan/generate/plan-shape.ts';
+import { labelOf } from '../../lab/stages/checks/reported-check.ts';
 import { judgeItem } from '../../lab/teach/grade/work/judge-item.ts';
 import { buildCourseWasm } from '../../lab/teach/raftgo/build-wasm.ts';
 import { loadGoProgram, type GoProgram } from '../../lab/teach/sim/go/go-program.ts';
@@ -24,7 +25,7 @@ async function outcomeOf(program: GoProgram, name: string): Promise<string | und
   const cases = allCases.filter((testCase) => testCase.name === name);
   const { signal } = new AbortController();
   const [result] = await Promise.all(cases.map(programCases(program, signal)));
-  return result?.outcome;
+  return result && labelOf(result);
 }
 
 describeWithGo('snapshots are sent and installed', () => {

@@ -16,6 +16,11 @@ interface Observations {
   readonly evidence?: readonly Evidence[];
   /** The sub-checks that had nothing to examine. The outcome does not cover them. */
   readonly skipped?: readonly CheckResult<'skipped'>[];
+  /**
+   * What the node did that is legal, but probably unintended. The check has then passed. Where the recommended
+   * behaviour is required, it is inconclusive: that is no pass, but proves no violation either.
+   */
+  readonly advice?: string;
 }
 
 interface Passed extends Observations {
@@ -23,8 +28,6 @@ interface Passed extends Observations {
   /** Set for a property of a run. */
   readonly concern?: Concern;
   readonly examined: Examined;
-  /** What the node did that is legal, but probably unintended. */
-  readonly advice?: string;
 }
 
 export interface Failure extends Observations {

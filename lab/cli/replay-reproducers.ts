@@ -16,6 +16,7 @@ import { replayStage, type ReplayEvidence } from '../conformance/stages/replay-s
 import { asRequired, countExpected, exitCodeOf, outcomeOf, type StageResult } from '../stages/result.ts';
 import { requireFakePeers } from '../conformance/stages/run-cases.ts';
 import { verdictOf, type EndedStage } from '../stages/run-stages.ts';
+import { labelOf } from '../stages/checks/reported-check.ts';
 import { reproducersFormat, toJunit } from '../stages/stage-junit.ts';
 import { untestedTopics } from '../stages/stage-lines.ts';
 import { buildTestbed } from '../prepare/build-testbed.ts';
@@ -64,7 +65,7 @@ export async function replayReproducers(
     const { result } = stage.evidence;
     replays.push({ file, result, ms: performance.now() - startMs, reproducer, spec, stage });
     if (files.length > 1)
-      printCase(`${file}: ${countExpected(stage) > 0 ? 'failed as expected' : result.outcome}`, options);
+      printCase(`${file}: ${countExpected(stage) > 0 ? 'failed as expected' : labelOf(result)}`, options);
     if (interrupt.signal.aborted) break;
   }
   const comparison = compareSuite(
@@ -74,7 +75,7 @@ export async function replayReproducers(
   const failure = firstFailure(replays, comparison);
   if (failure !== undefined) printFailure(failure);
   else if (interrupt.signal.aborted) {
-    const passed = replays.filter(({ result }) => result.outcome === 'passed').length;
+    const passed = replays.filter(({ result }) => labelOf(result) === 'passed').length;
     const headline = `Interrupted when ${passed} of ${files.length} reproducers had passed.`;
     printOutcome({ verdict: 'undecided', headline, rows: [], links: [] }, interruptLines);
   } else for (const text of [...replays.map(describeReplay), ...comparisonLines(comparison)]) printLine(text);
@@ -172,7 +173,7 @@ function firstFailure(
     return outcomeOf(stage) === 'failed' && screen !== undefined ? { file, screen } : [];
   });
   if (first === undefined) return undefined;
-  const passed = replays.filter(({ result }) => result.outcome === 'passed').length;
+  const passed = replays.filter(({ result }) => labelOf(result) === 'passed').length;
   const inconclusive = replays.flatMap(({ file: name, result }) =>
     result.outcome === 'inconclusive' ? { name, reason: result.reason } : [],
   );

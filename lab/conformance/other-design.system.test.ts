@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { nodeSpec } from '../cluster/node-spec.ts';
 import { buildNode } from '../prepare/build-node.ts';
+import { labelOf } from '../stages/checks/reported-check.ts';
 import { allCases, casesWithoutCrashPoints } from './cases/all-cases.ts';
 import { failedCases } from './fixture/suite-result.ts';
 import { runChecks } from '../stages/checks/run-checks.ts';
@@ -31,7 +32,7 @@ function testVariants(...rows: [variant: string, cases: typeof allCases][]): voi
       const node = await buildNode(nodeSpec({ cluster: 'process', cmd: command }));
       const results = await runChecks(caseKind, cases, realTimeFixture(node));
       expect(failedCases(results).map((result) => terminalOf(concludedCases([result])))).toEqual([]);
-      expect(results.filter(({ outcome }) => outcome === 'passed').length).toBeGreaterThan(
+      expect(results.filter((result) => labelOf(result) === 'passed').length).toBeGreaterThan(
         passedShareMin * cases.length,
       );
     },

@@ -13,6 +13,7 @@ import { casesWithoutCrashPoints, selectCases } from '../conformance/cases/all-c
 import type { Harness } from '../conformance/harness/harness.ts';
 import { heartbeatMs } from '../conformance/harness/settings.ts';
 import { exitCodeOfCases, failedCases } from '../conformance/fixture/suite-result.ts';
+import { labelOf } from '../stages/checks/reported-check.ts';
 import { mutantNamed } from '../support/mutants.ts';
 import { runCasesInVirtualTime } from './conformance.ts';
 import { bugReports } from './testdata/bug-reports/bug-reports.ts';
@@ -31,7 +32,7 @@ test("a leader may wait the contract's 30 s for a new server", async () => {
     mutant: { name: 'patient', parts: withCore(Patient) },
     cases: selectCases('stuck-change-is-given-up'),
   });
-  expect(result?.outcome).toBe('passed');
+  expect(result && labelOf(result)).toBe('passed');
   expect(result?.ms).toBeGreaterThan(30_000);
 });
 
@@ -64,7 +65,7 @@ test('a correct node may accept one entry per append and report that in matchInd
     },
   }));
   const results = await runCasesInVirtualTime({ seed: 1, cases: takesOne });
-  expect(results.filter(({ outcome }) => outcome !== 'passed')).toEqual([]);
+  expect(results.filter((result) => labelOf(result) !== 'passed')).toEqual([]);
 });
 
 test('a correct node passes even if vote requests are delayed', async () => {
@@ -84,7 +85,7 @@ test('a correct node passes even if vote requests are delayed', async () => {
   const results = await runCasesInVirtualTime({ seed: 1, cases });
   // The delay makes one test case inconclusive: that case works only if its vote request arrives before the
   // node starts another election.
-  expect(results.filter(({ outcome }) => outcome !== 'passed')).toMatchObject([
+  expect(results.filter((result) => labelOf(result) !== 'passed')).toMatchObject([
     { testCase: { name: 'candidate-gives-pre-votes' }, cause: 'no-evidence' },
   ]);
 });
@@ -94,7 +95,7 @@ test('a node that commits to the end of its log gets only advice if, as leader, 
     const mutant = { ...mutantNamed('commits-beyond-what-it-knows'), parts };
     const cases = selectCases('commits-known-entries-only');
     const [result] = await runCasesInVirtualTime({ seed: 1, mutant, cases });
-    return { outcome: result?.outcome };
+    return { outcome: result && labelOf(result) };
   };
   expect(await runWith(() => ({}))).toEqual({ outcome: 'failed' });
   const namesNoLaterCommits = rewriteOutgoing((outgoing) => {
@@ -136,7 +137,7 @@ describe('a mutant fails with the rule that it violates', () => {
     expect(exitCodeOfCases(results)).toBe(1);
     expect(results.flatMap(flawsOfProof)).toEqual([]);
     expect(terminalOf(concludedCases(results))).toContain(`raft-lab verify --only ${caseName}`);
-    const transcript = failedCases(results)[0]?.transcript ?? [];
+    const transcript = failedCases(results)[0]?.evidence[0].transcript ?? [];
     expect(transcript.length).toBeGreaterThan(0);
     // The transcript ends with the violating message.
     if (mutant === 'commits-earlier-terms') expect(transcript.at(-1)?.says).toMatch(/commit [1-9]\d*$/);
@@ -166,7 +167,7 @@ test.each([
   }));
   const mutant = { ...(bugReports[name] ?? mutantNamed(name)), name };
   const results = await runCasesInVirtualTime({ seed: 1, mutant, cases });
-  expect(results.map(({ outcome }) => outcome)).toEqual(['failed']);
+  expect(results.map(labelOf)).toEqual(['failed']);
 });
 
 test.each<[string, string, string?]>([
@@ -223,7 +224,7 @@ test.each<[string, string, string?]>([
 ])('the bug report %s is caught by %s', async (name, caseName, expected = 'failed') => {
   const mutant = { ...bugReports[name], name };
   const results = await runCasesInVirtualTime({ seed: 1, mutant, cases: selectCases(caseName) });
-  expect(results.map(({ outcome }) => outcome)).toEqual([expected]);
+  expect(results.map(labelOf)).toEqual([expected]);
   expect(results.flatMap(flawsOfProof)).toEqual([]);
 });
 

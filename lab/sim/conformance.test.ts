@@ -5,12 +5,13 @@ import { caseDurations } from '../conformance/fixture/case-order.ts';
 import { exitCodeOfCases } from '../conformance/fixture/suite-result.ts';
 import type { CaseResult } from '../conformance/fixture/case-result.ts';
 import { selectCases, knownCases } from '../conformance/cases/all-cases.ts';
+import { labelOf } from '../stages/checks/reported-check.ts';
 import { runCasesInVirtualTime } from './conformance.ts';
 
 test('the reference node passes every test case, and those with crash points are skipped', async () => {
   const results = await runCasesInVirtualTime({ seed: 1, cases: knownCases });
   const hasCrashPoints = ({ testCase }: CaseResult): boolean => testCase.crashPlan !== undefined;
-  expect(results.filter((result) => !hasCrashPoints(result) && result.outcome !== 'passed')).toEqual([]);
+  expect(results.filter((result) => !hasCrashPoints(result) && labelOf(result) !== 'passed')).toEqual([]);
   expect(results.filter(hasCrashPoints)).toMatchObject(
     selectCases('crash-consistency').map(() => ({ outcome: 'skipped', cause: 'disk-faults' })),
   );

@@ -1,5 +1,6 @@
-/** The result of one check of the stage `api`. */
+/** The `CheckResult` of an API check. The evidence of a failure is its requests and responses. */
 import type { CheckResult } from '../../check/check-result.ts';
+import type { Evidence } from '../../check/evidence.ts';
 import type { Recording } from '../../formats/recording/recording.ts';
 import type { SourceLocation } from '../../formats/source-location.ts';
 import type { Skip } from '../../support/check-outcome.ts';
@@ -13,12 +14,12 @@ interface CheckInfo {
   readonly link: string;
 }
 
-export interface FailedCheck extends CheckInfo, CheckResult<'failed'> {
+export interface ApiFailure extends CheckInfo, CheckResult<'failed'> {
   readonly expected: string;
   /** What was done and what happened, as a plain sentence, if `seen` is not one. */
   readonly summary?: string | undefined;
-  /** The requests and responses that show the violation, in order. */
-  readonly exchanges: readonly Exchange[];
+  /** Has only the requests and responses that show the violation, in order, and cites them all. */
+  readonly evidence: readonly [Evidence & { readonly exchanges: readonly Exchange[] }];
   /** Set if the nodes' messages prove that a Raft rule is violated. */
   readonly provenRule?: RaftRuleName | undefined;
   /** For a request without a definite outcome: what the node exchanged with its peers instead. */
@@ -41,11 +42,9 @@ export interface FailedCheck extends CheckInfo, CheckResult<'failed'> {
   readonly hasAdapter?: true;
 }
 
-/** A check that was skipped, or that an error in the lab has made inconclusive. */
-export type UntriedCheck = CheckInfo & CheckResult<'skipped' | 'inconclusive'> & Skip;
-
-export type ApiResult = (CheckInfo & CheckResult<'passed'>) | FailedCheck | UntriedCheck;
-
-export function isUntried(result: ApiResult): result is UntriedCheck {
-  return result.outcome === 'skipped' || result.outcome === 'inconclusive';
+interface Undecided extends CheckResult<'inconclusive'>, Skip {
+  /** Set if the lab does not support the node's design, so that a repetition would end in the same way. */
+  readonly isUnmapped?: true;
 }
+
+export type ApiResult = CheckInfo & (CheckResult<'passed' | 'skipped'> | Undecided | ApiFailure);

@@ -18,7 +18,7 @@ import { apiLogFolder } from './api-files.ts';
 import type { ApiCheck } from './check.ts';
 import { nodesElectLeader } from './checks/start.ts';
 import type { ApiEvidence, ApiOptions } from './examination.ts';
-import type { ApiResult, FailedCheck } from './api-result.ts';
+import type { ApiFailure, ApiResult } from './api-result.ts';
 import { courseworkLeaderMs, defaultLimits } from './limits.ts';
 import { SkipError } from './mismatch.ts';
 import { untriedResult } from './run-check.ts';
@@ -188,7 +188,7 @@ function leavesNodesIntact(result: ApiResult, { expected }: StageContext): boole
   return isAccepted(apiKind, expected, result) && hasWrongResponse(result) && result.hasExited !== true;
 }
 
-function hasWrongResponse({ exchanges }: FailedCheck): boolean {
+function hasWrongResponse({ evidence: [{ exchanges }] }: ApiFailure): boolean {
   const last = exchanges.at(-1)?.outcome;
   return last?.kind === 'answer' && last.answer.status === 200;
 }
@@ -203,6 +203,6 @@ const serverError = 500;
 function mayBeTimeout(result: ApiResult, hasReachedLimit: boolean): boolean {
   if (result.outcome !== 'failed') return result.outcome === 'skipped' && hasReachedLimit;
   if (result.hasExited === true || result.wasAsleep === true || result.isDecided === true) return false;
-  const last = result.exchanges.at(-1)?.outcome;
+  const last = result.evidence[0].exchanges.at(-1)?.outcome;
   return hasReachedLimit || (last?.kind === 'answer' && last.answer.status > serverError);
 }

@@ -8,7 +8,7 @@ import { createProcessCluster } from '../../hosts/process/process-cluster.ts';
 import { catalogue } from './catalogue.ts';
 import { examinedEnvironment } from './cluster-fixture.ts';
 import { runOnCluster } from './shared-cluster.ts';
-import type { FailedCheck, ApiResult } from './api-result.ts';
+import type { ApiFailure, ApiResult } from './api-result.ts';
 import type { ApiLimits } from './limits.ts';
 
 /** These tests mostly wait, so they run concurrently, each with its own cluster. */
@@ -46,8 +46,8 @@ async function resultsOf(
   return results;
 }
 
-const failuresIn = (results: readonly ApiResult[]): FailedCheck[] =>
-  results.filter((result): result is FailedCheck => result.outcome === 'failed');
+const failuresIn = (results: readonly ApiResult[]): ApiFailure[] =>
+  results.filter((result): result is ApiFailure => result.outcome === 'failed');
 
 describe('the doctor', () => {
   /** Short timeouts, because the broken programs make many checks time out. */

@@ -14,10 +14,9 @@ const failed = {
   ...info,
   outcome: 'failed',
   concern: 'safety',
-  evidence: [],
+  evidence: [{ summary: '', events: [], exchanges: [] }],
   expected: '',
   seen: 'none',
-  exchanges: [],
   hint: '',
 } as const;
 

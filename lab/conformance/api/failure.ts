@@ -5,7 +5,7 @@
 import * as z from 'zod';
 import { redact } from '../../support/secrets.ts';
 import { describeOutcome, forReport, type Exchange } from './exchange.ts';
-import type { FailedCheck } from './api-result.ts';
+import type { ApiFailure } from './api-result.ts';
 
 export const failureSchema = z.strictObject({
   link: z.string(),
@@ -26,11 +26,11 @@ export function failureOf({
   link,
   expected,
   seen,
-  exchanges,
+  evidence: [{ exchanges }],
   hint,
   output,
   hasAdapter,
-}: FailedCheck): StoredApiFailure {
+}: ApiFailure): StoredApiFailure {
   return {
     link: hasAdapter === true ? 'docs/reference/yaml-adapter.md' : link,
     expected,

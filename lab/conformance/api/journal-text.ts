@@ -1,7 +1,7 @@
 /** Formats the result of an API check for grading's journal. */
 import { describeSkip } from '../../support/check-outcome.ts';
 import { failureLines, failureOf } from './failure.ts';
-import { isUntried, type ApiResult } from './api-result.ts';
+import type { ApiResult } from './api-result.ts';
 
 const mark = { passed: 'ok  ', failed: 'FAIL', skipped: 'skip', inconclusive: 'skip' } as const;
 
@@ -22,14 +22,4 @@ export function renderResult(result: ApiResult): string {
     case 'failed':
       return [line, ...failureLines(failureOf(result), result.says)].join('\n     ');
   }
-}
-
-/** Returns the outcome and its cause as grading's journal names them. */
-export function storedOutcome(result: ApiResult): {
-  readonly outcome: 'pass' | 'fail' | 'not-tried';
-  readonly cause?: string;
-} {
-  if (!isUntried(result)) return { outcome: result.outcome === 'passed' ? 'pass' : 'fail' };
-  if (result.outcome === 'inconclusive') return { outcome: 'not-tried', cause: 'lab' };
-  return { outcome: 'not-tried', cause: result.cause === 'machine' ? 'impossible' : result.cause };
 }

@@ -1,7 +1,7 @@
 import type { SkipCause } from '../../check/check-result.ts';
 import type { Exchange } from './exchange.ts';
 import { messageOf } from '../../support/lab-error.ts';
-import type { FailedCheck } from './api-result.ts';
+import type { ApiFailure } from './api-result.ts';
 
 /** Thrown by a check when a node violates the contract. */
 export class Mismatch extends Error {
@@ -13,7 +13,7 @@ export class Mismatch extends Error {
    * Optional details for the report. `hint` replaces the check's default hint. `output` is the output of a
    * node that crashed or hung.
    */
-  readonly overrides: Partial<Pick<FailedCheck, 'hint' | 'output' | 'summary' | 'wasAsleep' | 'provenRule'>>;
+  readonly overrides: Partial<Pick<ApiFailure, 'hint' | 'output' | 'summary' | 'wasAsleep' | 'provenRule'>>;
   /** The successful response whose data is wrong, if that is the violation. */
   readonly wrongData: Exchange | undefined;
 

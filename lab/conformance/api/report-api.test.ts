@@ -41,10 +41,9 @@ const failed: ApiResult = {
   name: 'three',
   outcome: 'failed',
   concern: 'safety',
-  evidence: [],
+  evidence: [{ summary: '', events: [0], exchanges: [exchange] }],
   expected: '200 {}',
   seen: 'no response within 5000 ms',
-  exchanges: [exchange],
   hint: 'Respond.',
   output: `first line\n${'line\n'.repeat(30)}panic: index out of range\n`,
 };

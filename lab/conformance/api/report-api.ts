@@ -14,7 +14,7 @@ import type { ReportedCheck, ReportFormat } from '../../stages/checks/reported-c
 import { redact } from '../../support/secrets.ts';
 import { nodesElectLeader } from './checks/start.ts';
 import { failureOf } from './failure.ts';
-import type { ApiResult, FailedCheck } from './api-result.ts';
+import type { ApiFailure, ApiResult } from './api-result.ts';
 import { apiKind } from './shared-cluster.ts';
 
 export const apiFormat: ReportFormat = {
@@ -37,32 +37,25 @@ export function ranApiChecks(
   results: readonly ApiResult[],
   { output = { logs: new Map() }, ...rest }: ApiReportOptions = {},
 ): RanChecks<ApiResult> {
-  const hasFailure = results.some(({ outcome }) => outcome === 'failed');
   const undecided = withNodeOutput({ headline: '', replay: rest.replay, links: [] }, output);
   const describe = (result: ApiResult): ReportedCheck => {
     const { link: source } = result;
     const about = { source, section: { name: source.replace(/.*#/, ''), cites: '' } };
     if (result.outcome === 'failed') return { ...result, ...about, ...explain(result, { ...rest, output }) };
-    const check = { ...result, ...about, screen: result.outcome === 'passed' ? undefined : undecided };
-    if (check.outcome !== 'skipped') return check;
-    // A check that the lab's bridge or the node kept from running leaves the verdict open.
-    if (check.cause === 'unmapped') return { ...check, outcome: 'inconclusive', cause: 'lab' };
-    return check.cause === 'earlier-failure' && !hasFailure
-      ? { ...check, outcome: 'inconclusive', cause: 'node' }
-      : check;
+    return { ...result, ...about, screen: result.outcome === 'passed' ? undefined : undecided };
   };
   return { kind: apiKind, results, describe };
 }
 
 function explain(
-  result: FailedCheck,
+  result: ApiFailure,
   options: ApiReportOptions & { readonly output: NodeOutput },
-): Pick<ReportedCheck, 'screen' | 'view' | 'fields'> & Pick<FailedCheck, 'evidence'> {
+): Pick<ReportedCheck, 'screen' | 'view' | 'fields'> & Pick<ApiFailure, 'evidence'> {
   const screen = apiScreen(result, options);
   const { expected, calls, hint, output } = failureOf(result);
   return {
     screen,
-    evidence: result.evidence.map((piece) => ({ ...piece, details: eventsOn(screen) })),
+    evidence: [{ ...result.evidence[0], details: eventsOn(screen) }],
     view: {
       headline: screenHeadline(screen, result).en,
       render: (heading) => screenViewer(result.name, screen, result, heading),
@@ -75,7 +68,7 @@ function explain(
 const firstStep = 'Your nodes start. Next, elect one leader (Raft §5.2, and lab 1 of the tutorial).';
 
 function apiScreen(
-  result: FailedCheck,
+  result: ApiFailure,
   { output, replay, isCoursework, notes = [] }: ApiReportOptions & { readonly output: NodeOutput },
 ): FailureScreen {
   const { name, seen, summary = seen, provenRule, peerMessages = [], location } = result;

@@ -6,7 +6,7 @@ import { describeCrash } from './describe-crash.ts';
 import type { ApiCheck, ExaminedCounts } from './check.ts';
 import { featuresIn, isFromAdapter, jsonObjectOf, type Exchange } from './exchange.ts';
 import { isUnknown, problemTypeOf } from './expectations.ts';
-import type { ApiResult, FailedCheck, UntriedCheck } from './api-result.ts';
+import type { ApiFailure, ApiResult } from './api-result.ts';
 import { Mismatch, SkipError } from './mismatch.ts';
 import type { ExaminedNodes } from './examined-nodes.ts';
 import { wordedForStores } from './store-wording.ts';
@@ -28,7 +28,7 @@ export async function runCheck(nodes: ExaminedNodes, check: ApiCheck): Promise<A
   if (nodes.cluster.hasAdapter === true) return referringToAdapter(result);
   const design = result.outcome === 'failed' ? unsupportedDesignIn(result.output ?? '') : undefined;
   if (design === undefined) return result;
-  return { ...untriedResult(check, new SkipError('unmapped', design.message)), remedy: design.remedy };
+  return untriedResult(check, new SkipError('unmapped', design.message, design.remedy));
 }
 
 /** Sends the reader to the manual of adapters instead of the contract. */
@@ -82,15 +82,12 @@ const remedies: Readonly<Record<SkipError['skipCause'], string>> = {
   overload: 'This is not a problem with the node.',
 };
 
-export function untriedResult(
-  check: ApiCheck,
-  { skipCause: cause, message, remedy }: SkipError,
-): UntriedCheck {
-  const outcome =
-    cause === 'lab' || cause === 'overload'
-      ? ({ outcome: 'inconclusive', cause } as const)
-      : ({ outcome: 'skipped', cause } as const);
-  return { ...checkInfo(check), ...outcome, reason: message, remedy: remedy ?? remedies[cause] };
+export function untriedResult(check: ApiCheck, { skipCause: cause, message, remedy }: SkipError): ApiResult {
+  const untried = { ...checkInfo(check), reason: message, remedy: remedy ?? remedies[cause] };
+  if (cause === 'unmapped') return { ...untried, outcome: 'inconclusive', cause: 'lab', isUnmapped: true };
+  return cause === 'lab' || cause === 'overload'
+    ? { ...untried, outcome: 'inconclusive', cause }
+    : { ...untried, outcome: 'skipped', cause };
 }
 
 /**
@@ -189,7 +186,7 @@ function nodeFailure(
   nodes: ExaminedNodes,
   event: string,
   output: string,
-): FailedCheck {
+): ApiFailure {
   const hint = 'A node must not crash or hang, whatever a client or a peer sends.';
   const seen = `${event} during this check`;
   if (result.outcome === 'failed')
@@ -205,15 +202,14 @@ function nodeFailure(
   return failed(check, new Mismatch(expected, seen, nodes.records.latestOfCheck, { hint, output }));
 }
 
-function failed(check: ApiCheck, { expected, seen, exchanges, overrides }: Mismatch): FailedCheck {
+function failed(check: ApiCheck, { expected, seen, exchanges, overrides }: Mismatch): ApiFailure {
   return {
     ...checkInfo(check),
     outcome: 'failed',
     concern: 'safety',
     expected,
     seen,
-    evidence: [{ summary: seen, events: exchanges.map((_, at) => at) }],
-    exchanges,
+    evidence: [{ summary: seen, events: [...exchanges.keys()], exchanges }],
     hint: check.hint,
     ...overrides,
   };

@@ -8,7 +8,7 @@ import type { ApiCheck } from './check.ts';
 import { connectionChecks } from './checks/connections.ts';
 import { followerChecks } from './checks/followers.ts';
 import { runOnCluster } from './shared-cluster.ts';
-import { isUntried, type ApiResult } from './api-result.ts';
+import type { ApiResult } from './api-result.ts';
 import { plantedFaults, problem, refusing } from './testdata/faults.ts';
 import { FaultyCluster } from './testdata/faulty-cluster.ts';
 import { allowedVariants } from './testdata/allowed-variants.ts';
@@ -27,6 +27,7 @@ async function resultsOf(...args: Parameters<typeof runOnCluster>): Promise<read
  */
 const notApplicable = [...connectionChecks.map(({ name }) => name), 'refusal-names-the-leader'];
 const isApplicable = ({ name }: ApiResult): boolean => !notApplicable.includes(name);
+const isUntried = (result: ApiResult) => result.outcome === 'skipped' || result.outcome === 'inconclusive';
 const passedIn = (results: readonly ApiResult[]): string[] =>
   results.flatMap(({ outcome, name }) => (outcome === 'passed' ? name : []));
 

@@ -78,8 +78,8 @@ export class SharedCluster {
     if (blocker !== undefined && !runsWithNodesDown) return untriedResult(check, blocker);
     this.#nodes.faults = [];
     const result = await runCheck(this.#nodes, check);
-    if (result.outcome === 'skipped' && result.cause === 'unmapped')
-      this.#blocker = new SkipError(result.cause, result.reason);
+    if (result.outcome === 'inconclusive' && result.isUnmapped === true)
+      this.#blocker = new SkipError('unmapped', result.reason);
     return result;
   }
 

@@ -47,7 +47,12 @@ test('a failure and the history have the store’s own requests, responses and e
   ];
   const texts = { name: '', says: '', link: '', expected: '', seen: '', hint: '' };
   expect(
-    failureOf({ ...texts, outcome: 'failed', concern: 'safety', evidence: [], exchanges }).calls,
+    failureOf({
+      ...texts,
+      outcome: 'failed',
+      concern: 'safety',
+      evidence: [{ summary: '', events: [], exchanges }],
+    }).calls,
   ).toEqual([
     { request: 'n1 POST /a?token=*** one', outcome: '204' },
     { request: 'n1 read a', outcome: 'NOT_LEADER password=***' },

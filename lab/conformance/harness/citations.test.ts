@@ -11,8 +11,8 @@ import type { TestCase } from './test-case.ts';
 async function keyLinesOf(run: TestCase['run']): Promise<string[]> {
   const cases = [{ name: 'scripted', rule: 'takes-entries', source: 'Raft §5', says: '', run } as const];
   const [result] = await runCasesInVirtualTime({ seed: 1, cases });
-  const keys = result?.transcript.filter(({ isKey }) => isKey === true) ?? [];
-  return [...new Set(keys.map(({ says }) => says))];
+  const { transcript = [], events = [] } = result?.evidence[0] ?? {};
+  return [...new Set(events.flatMap((at) => transcript[at]?.says ?? []))];
 }
 
 const lines = (...parts: readonly string[]): unknown[] => parts.map((part) => expect.stringContaining(part));

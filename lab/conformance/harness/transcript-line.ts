@@ -23,13 +23,20 @@ export interface TranscriptEntry {
   readonly isLost?: true;
   /** True for a message whose entries are overwritten later, and for the message that overwrites them. */
   readonly isOverwrite?: true;
-  /** True for a line of the proof of a failure (`citations.ts`). No shortened transcript omits it. */
-  readonly isKey?: true;
-  /** True for the key line that shows the violation. `rules.json` does not store it. */
-  readonly isWitness?: true | undefined;
   /** The state of the nodes after this entry. `rules.json` does not store it. */
   readonly nodes?: readonly KnownState[] | undefined;
 }
+
+/** A transcript, and the lines that prove how its test case has ended (`citations.ts`). */
+export interface CitedTranscript {
+  readonly transcript: readonly TranscriptEntry[];
+  /** The indexes of the key lines, in order. No shortened transcript omits them. */
+  readonly events: readonly number[];
+  /** The index of the key line that shows the violation, if the node sent one. */
+  readonly witness?: number | undefined;
+}
+
+export const noTranscript: CitedTranscript = { transcript: [], events: [] };
 
 /** What a line describes. A response also has the `call` or the `operation` of its request. */
 export interface LineContent {

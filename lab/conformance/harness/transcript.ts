@@ -9,7 +9,13 @@ import { noCommands, writeIn } from './commands.ts';
 import { Overwrites } from './overwrites.ts';
 import { realNode } from './settings.ts';
 import { Setup } from './setup.ts';
-import { eventIn, type Line, type LineContent, type TranscriptEntry } from './transcript-line.ts';
+import {
+  eventIn,
+  type CitedTranscript,
+  type Line,
+  type LineContent,
+  type TranscriptEntry,
+} from './transcript-line.ts';
 
 export type { TranscriptEntry };
 
@@ -106,7 +112,11 @@ export class Transcript {
   }
 
   get lines(): readonly TranscriptEntry[] {
-    const [all, keys, witness] = [this.#untilEnd, this.#keys, this.#witness];
+    return this.cited.transcript;
+  }
+
+  get cited(): CitedTranscript {
+    const [all, keys] = [this.#untilEnd, this.#keys];
     // Omit pre-votes, because the real election is more informative. Keep only those at the end of the
     // transcript, which are followed by nothing but heartbeats.
     const last = all.findLastIndex(
@@ -128,14 +138,16 @@ export class Transcript {
     const overwritten = new Set(all.map(({ overwrites }) => overwrites));
     const ordinary = kept.filter((line) => !isSetup(line.entry) && !overwritten.has(line) && !keys.has(line));
     const omitted = new Set(ordinary.slice(0, Math.max(0, kept.length - linesMax)));
-    return kept
-      .filter((line) => !omitted.has(line))
-      .map((line) => ({
+    const shown = kept.filter((line) => !omitted.has(line));
+    const events = shown.flatMap((line, at) => (keys.has(line) ? at : []));
+    return {
+      transcript: shown.map((line) => ({
         ...line.entry,
         ...(overwritten.has(line) && { isOverwrite: true }),
-        ...(keys.has(line) && { isKey: true }),
-        ...(keys.has(line) && line === witness && { isWitness: true }),
-      }));
+      })),
+      events,
+      witness: events.find((at) => shown[at] === this.#witness),
+    };
   }
 
   get #untilEnd(): Line[] {

@@ -7,13 +7,8 @@ import type { NodeFields, StepMark } from '../../explain/story/story.ts';
 import { untranslated } from '../../explain/story/text.ts';
 import { realNode } from '../harness/settings.ts';
 import { describeResponse } from '../../explain/story/message-text.ts';
-import {
-  broadcastMs,
-  exitEvent,
-  isSetup,
-  transcriptEntryOf,
-  type TranscriptEntry,
-} from '../harness/transcript.ts';
+import { broadcastMs, exitEvent, isSetup, transcriptEntryOf } from '../harness/transcript.ts';
+import type { CitedTranscript } from '../harness/transcript-line.ts';
 import { caseDiagram } from './case-diagram.ts';
 import { describeLine, mergedLines, type MergedLine } from './transcript-lines.ts';
 
@@ -33,18 +28,14 @@ const recentLinesMax = 50;
 /** A message that took longer, for example to a paused node, is not tied to an event. */
 const delayNsMax = 5e6;
 
-export function caseCaptions(
-  transcript: readonly TranscriptEntry[],
-  ending?: CaseEnding,
-  recording?: Recording,
-): Caption[] {
+export function caseCaptions(cited: CitedTranscript, ending?: CaseEnding, recording?: Recording): Caption[] {
+  const { transcript } = cited;
   // The ending has its own caption for an exit.
-  const lines = mergedLines(transcript, recording === undefined ? broadcastMs : undefined).filter(
+  const lines = mergedLines(cited, recording === undefined ? broadcastMs : undefined).filter(
     ({ says }) => says !== exitEvent,
   );
   const witness = lines.findLast(
-    ({ isKey, from, kind }) =>
-      ending?.isMessage === true && isKey === true && kind !== 'event' && from.has(realNode),
+    ({ isKey, from, kind }) => ending?.isMessage === true && isKey && kind !== 'event' && from.has(realNode),
   );
   const evidenceAfter = (count: number, hasExited = false): Partial<Caption> => {
     if (recording !== undefined || count === 0) return {};
@@ -58,12 +49,12 @@ export function caseCaptions(
   };
   const captions = lines.flatMap((line, at): Caption[] => {
     const isRecent = recording === undefined && at >= lines.length - recentLinesMax;
-    if (!isRecent && line.isKey !== true && !isSetup(line)) return [];
+    if (!isRecent && !line.isKey && !isSetup(line)) return [];
     return [
       {
         atNs: line.atMs * nsPerMs,
         sentence: untranslated(describeLine(line)),
-        isKey: line.isKey,
+        ...(line.isKey && { isKey: true }),
         mark: line === witness ? ending?.mark : undefined,
         event: recording && eventOf(line, recording),
         // What the harness does comes before the node's reaction at the same time.

@@ -16,7 +16,7 @@ export function caseDiagram(all: readonly MergedLine[], count = all.length): Mar
   const past = all
     .slice(0, count)
     .map((line) => ({ ...line, number: line.kind === 'event' ? undefined : (messages += 1) }));
-  const keys = past.filter((line) => line.isKey === true || line === past.at(-1));
+  const keys = past.filter((line) => line.isKey || line === past.at(-1));
   const slots = Math.max(slotsMin, keys.length);
   const kept = new Set([...new Set([...keys, ...past.toReversed()])].slice(0, slots));
   const lines = past.filter((line) => kept.has(line));
@@ -28,7 +28,7 @@ export function caseDiagram(all: readonly MergedLine[], count = all.length): Mar
       topic: line.topic,
       atNs: line.atMs * 1e6,
       text: describeLine(line),
-      isKey: line.isKey === true,
+      isKey: line.isKey,
       isEarlier: line !== past.at(-1),
       followsGap: at > 0 && past[past.indexOf(line) - 1] !== lines[at - 1],
     })),

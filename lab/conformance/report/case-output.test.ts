@@ -8,7 +8,14 @@ import { renderFailure, screenLines } from '../../results/report/render-failure.
 import { screenOf } from '../../stages/findings.ts';
 import { caseNamed } from '../reproducer/replay-case.ts';
 import { NodeNotTestable } from '../fixture/node-not-testable.ts';
-import { preconditionNotMet, type CaseFailure, type CaseResult } from '../fixture/case-result.ts';
+import {
+  failedCase,
+  inconclusiveCase,
+  passedCase,
+  withTranscript,
+  type CaseFailure,
+  type CaseResult,
+} from '../fixture/case-result.ts';
 import { examinedOf } from '../testdata/examined.ts';
 import { saveOutput } from './case-output.ts';
 import { caseScreen, notTestableScreen } from './case-screen.ts';
@@ -24,18 +31,16 @@ const transcript = Array.from({ length: 100 }, (_, atMs) =>
     : { ...message, atMs, says: `call ${atMs}` },
 );
 const testCase = caseNamed('one-vote');
-const evidence = { rule: testCase.rule, expected: '<expected>', seen: '<seen>', transcript, output };
-const failed: CaseFailure = {
-  ...evidence,
-  name: testCase.name,
-  testCase,
-  ms: 1,
-  outcome: 'failed',
+const cited = { transcript, events: [] };
+const failure = failedCase(testCase, {
   concern: 'safety',
-  evidence: [],
+  rule: testCase.rule,
+  expected: '<expected>',
+  seen: '<seen>',
   isTimingIndependent: true,
   stepsRun: 1,
-};
+});
+const failed: CaseFailure = { ...withTranscript(failure, cited), output };
 const examined = examinedOf({ peerMessages: 1 });
 const noHost = { reason: 'the test starts no node', remedy: '' };
 const testbed: Testbed = { node: commandNode('node'), real: noHost, virtual: noHost };
@@ -53,7 +58,7 @@ const screens: Record<string, (folder: string) => Promise<FailureScreen | undefi
   'a replay': async (folder) =>
     caseScreen(failed, { outputPath: await saveOutput(folder, 'replay', failed) }),
   'a start': async (folder) => {
-    const error = new NodeNotTestable(new NodeStartError('n1', 'exited', 'n1 exited', output), transcript);
+    const error = new NodeNotTestable(new NodeStartError('n1', 'exited', 'n1 exited', output), cited);
     return notTestableScreen(error, await saveOutput(folder, 'start', error));
   },
 };
@@ -72,10 +77,10 @@ test.each(Object.entries(screens))(
 
 test('the screen quotes the exception of an inconclusive test case', async () => {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-output-'));
-  const open = { ms: 1, transcript, ...preconditionNotMet('', '') };
+  const open = (name: string): CaseResult => withTranscript(inconclusiveCase(caseNamed(name), '', ''), cited);
   const results = [
-    { ...open, name: 'gap-refused', testCase: caseNamed('gap-refused'), output: 'a print' },
-    { ...open, name: testCase.name, testCase, output },
+    { ...open('gap-refused'), output: 'a print' },
+    { ...open(testCase.name), output },
   ];
   const screen = await suiteScreen(folder.path, results);
   expect(screen?.exception?.join()).toMatch(/KeyError.*node\.py:7/s);
@@ -85,8 +90,6 @@ test('the screen quotes the exception of an inconclusive test case', async () =>
 test('the output of a failure is removed once its test case passes', async () => {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-output-'));
   await suiteScreen(folder.path, [failed]);
-  await suiteScreen(folder.path, [
-    { name: testCase.name, testCase, ms: 1, transcript: [], outcome: 'passed', examined },
-  ]);
+  await suiteScreen(folder.path, [passedCase(testCase, examined)]);
   expect(await readdir(join(folder.path, 'nodes'))).toEqual([]);
 });

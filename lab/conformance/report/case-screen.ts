@@ -12,7 +12,7 @@ import {
 import type { CheckName } from '../harness/outcome.ts';
 import type { CaseGroup } from '../fixture/findings.ts';
 import type { NodeNotTestable } from '../fixture/node-not-testable.ts';
-import { failureHeadline, stuckHeadline, type UnmetResult } from '../fixture/case-result.ts';
+import { headlineOfCase, isDeviation, type CaseResult } from '../fixture/case-result.ts';
 import { withCaseOutput } from './case-output.ts';
 import { provenRuleRows, reportsOf, ruleRows } from './describe-failure.ts';
 import { transcriptSteps } from './transcript-lines.ts';
@@ -25,18 +25,17 @@ export interface CaseLinks {
 
 /** @param actions those of a reproducer that names no test case */
 export function caseScreen(
-  result: UnmetResult<CheckName>,
+  result: CaseResult<CheckName>,
   { replay, outputPath }: CaseLinks = {},
   actions?: readonly string[],
 ): FailureScreen {
-  const isOpen = result.outcome === 'inconclusive';
   const foundBy: Row[] =
     actions === undefined ? [['found by', `the test case ${result.name}`, 'detail']] : [];
   const screen: FailureScreen = {
     ...(result.outcome !== 'failed' && { verdict: 'undecided' }),
-    headline: isOpen ? stuckHeadline(result) : failureHeadline(result),
+    headline: headlineOfCase(result),
     steps: stepsOf(result, actions),
-    facts: [...(isOpen ? provenRuleRows(result.provenRule) : ruleRows(result)), ...foundBy],
+    facts: [...(isDeviation(result) ? ruleRows(result) : provenRuleRows(result.provenRule)), ...foundBy],
     replay,
     links: [],
   };
@@ -47,10 +46,13 @@ export function caseScreen(
  * Returns the steps that lead to a failure. For a crash point they are the node's file operations, for a
  * reproducer its actions and the key messages, and for any other test case the messages.
  */
-function stepsOf({ crash, transcript }: UnmetResult<CheckName>, actions?: readonly string[]): ScreenStep[] {
+function stepsOf(
+  { crash, evidence: [cited] }: CaseResult<CheckName>,
+  actions?: readonly string[],
+): ScreenStep[] {
   if (crash !== undefined)
     return numberedSteps(crash.calls).map((step, at) => ({ ...step, isKey: crash.faultyCalls.includes(at) }));
-  const messages = transcriptSteps(transcript);
+  const messages = transcriptSteps(cited);
   if (actions === undefined) return [...messages];
   return [...numberedSteps(actions), ...messages.filter(({ isKey }) => isKey === true)];
 }
@@ -58,9 +60,9 @@ function stepsOf({ crash, transcript }: UnmetResult<CheckName>, actions?: readon
 const namesShown = 2;
 
 /** Adds the severity, the other test cases of the finding, and similar bugs to the screen of its clearest test case. */
-export function findingScreen({ evidence, others, ...impact }: CaseGroup, links: CaseLinks): FailureScreen {
-  const { testCase, rule, provenRule, isCrash, location } = evidence;
-  const screen = caseScreen(evidence, links);
+export function findingScreen({ clearest, others, ...impact }: CaseGroup, links: CaseLinks): FailureScreen {
+  const { testCase, rule, provenRule, isCrash, location } = clearest;
+  const screen = caseScreen(clearest, links);
   const notes: Row[] = [];
   if (others.length > 0) {
     const alike =
@@ -76,9 +78,9 @@ export function findingScreen({ evidence, others, ...impact }: CaseGroup, links:
 }
 
 /** In a checkpoint, what the node does not do yet is unfinished work. */
-export function unfinishedScreen(result: UnmetResult, links: CaseLinks): FailureScreen {
+export function unfinishedScreen(result: CaseResult, links: CaseLinks): FailureScreen {
   const screen = { ...caseScreen(result, links), verdict: 'unfinished' } as const;
-  if (result.outcome !== 'inconclusive')
+  if (isDeviation(result) || result.outcome !== 'inconclusive')
     return {
       ...screen,
       location: result.location,
@@ -90,11 +92,11 @@ export function unfinishedScreen(result: UnmetResult, links: CaseLinks): Failure
 
 /** Explains why no test case can run against the node. */
 export function notTestableScreen(error: NodeNotTestable, outputPath?: string): FailureScreen {
-  const { reason, cause, transcript } = error;
+  const { reason, cause, evidence } = error;
   const screen: FailureScreen = {
     verdict: 'undecided',
     headline: `The node cannot be tested: ${reason}`,
-    steps: transcriptSteps(transcript),
+    steps: transcriptSteps(evidence),
     facts: provenRuleRows(error.provenRule),
     ...(cause instanceof NodeStartError && { output: linesWithoutException(cause.output) }),
     links: [],

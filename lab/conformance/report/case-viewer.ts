@@ -13,16 +13,11 @@ import {
   type ViewerLink,
 } from '../../results/report/viewer.ts';
 import { untranslated, type Text } from '../../explain/story/text.ts';
+import { labelOf } from '../../stages/checks/reported-check.ts';
 import { markup, nothing, type Markup } from '../../support/escape.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import { realNode } from '../harness/settings.ts';
-import {
-  failureHeadline,
-  isDeviation,
-  stuckHeadline,
-  type CrashReport,
-  type CaseResult,
-} from '../fixture/case-result.ts';
+import { headlineOfCase, isDeviation, type CrashReport, type CaseResult } from '../fixture/case-result.ts';
 import { exceptionUnlessQuoted } from './case-exception.ts';
 import { caseCaptions, type CaseEnding } from './case-captions.ts';
 import { renderTranscript } from './transcript-lines.ts';
@@ -39,7 +34,7 @@ const texts = {
 /** Returns the view of one result as a self-contained page. */
 export function caseViewerPage(result: CaseResult<CheckName>): string {
   const { outcome, testCase, output } = result;
-  const verdict = outcome === 'passed' ? 'pass' : result.outcome === 'failed' ? 'fail' : 'undecided';
+  const verdict = labelOf(result) === 'passed' ? 'pass' : outcome === 'failed' ? 'fail' : 'undecided';
   const printed = output === undefined ? nothing : folded(`What ${realNode} printed`, output);
   return viewerPage({ headline: caseHeadline(result), verdict }, [
     caseViewer(result, { rows: [['test case', testCase.name]], output: printed }),
@@ -58,62 +53,47 @@ export function caseViewer(
   result: CaseResult<CheckName>,
   { link, heading = nothing, rows = [], output = nothing }: CaseAdditions,
 ): Markup {
-  const { testCase, crash, transcript } = result;
+  const { testCase, crash, evidence } = result;
   const view = { ...caseView(result), link };
   const exception = exceptionUnlessQuoted(result, caseHeadline(result).en, view.location);
   return renderViewer(testCase.name, view, {
     heading: markup`${heading}${definitions(view.recording === undefined ? exception : [])}${callList(crash)}`,
     below: [
       definitions(rows),
-      folded('All messages as text', renderTranscript(transcript, Infinity).join('\n')),
+      folded('All messages as text', renderTranscript(evidence[0], Infinity).join('\n')),
       output,
     ],
   });
 }
 
 export function caseHeadline(result: CaseResult<CheckName>): Text {
-  return headlineOf({ ...result, headline: untranslated(describeOutcome(result)) });
-}
-
-function describeOutcome(result: CaseResult<CheckName>): string {
-  switch (result.outcome) {
-    case 'passed':
-      return `The test case ${result.name} passed`;
-    case 'skipped':
-      return `The test case was skipped: ${result.reason}`;
-    case 'inconclusive':
-      return stuckHeadline(result);
-    case 'failed':
-    case 'advice':
-      return failureHeadline(result);
-  }
+  return headlineOf({ ...result, headline: untranslated(headlineOfCase(result)) });
 }
 
 function caseView(result: CaseResult<CheckName>): ViewerContent {
-  const recording = 'recording' in result ? result.recording : undefined;
+  const { recording, evidence } = result;
   return {
-    captions: caseCaptions(result.transcript, endingOf(result), recording),
+    captions: caseCaptions(evidence[0], endingOf(result), recording),
     recording,
     stateNote: recording === undefined ? texts.states : undefined,
     sides: sidesOf(result),
     location: locationOf(result),
-    headline: untranslated(describeOutcome(result)),
+    headline: untranslated(headlineOfCase(result)),
   };
 }
 
 /** A location without an excerpt would only repeat the position of the exception. */
-function locationOf(result: CaseResult<CheckName>): SourceLocation | undefined {
-  const location = 'location' in result ? result.location : undefined;
+function locationOf({ location }: CaseResult<CheckName>): SourceLocation | undefined {
   return location?.excerpt.length === 0 ? undefined : location;
 }
 
 function endingOf(result: CaseResult<CheckName>): CaseEnding | undefined {
   const atMs = result.ms;
-  if (result.outcome === 'inconclusive') {
+  if (!isDeviation(result)) {
+    if (result.outcome !== 'inconclusive') return undefined;
     const sentence = `The test case stops waiting for "${result.precondition}".`;
     return { mark: 'symptom', isMessage: false, atMs, sentence };
   }
-  if (!isDeviation(result)) return undefined;
   const { isCrash, isTimeout, seen } = result;
   const mark = result.outcome === 'failed' ? 'violation' : 'symptom';
   if (isCrash === true) return { mark, isMessage: false, atMs, sentence: 'n1 exits.', hasExited: true };
@@ -121,9 +101,7 @@ function endingOf(result: CaseResult<CheckName>): CaseEnding | undefined {
   return { mark, isMessage: isTimeout !== true, atMs, sentence };
 }
 
-function sidesOf(result: CaseResult<CheckName>): ViewerNote[] {
-  const { testCase } = result;
-  const rule = 'provenRule' in result ? result.provenRule : undefined;
+function sidesOf({ testCase, provenRule: rule }: CaseResult<CheckName>): ViewerNote[] {
   const side = (heading: ViewerNote['heading'], text: string): ViewerNote => ({
     style: 'pass',
     heading,

@@ -4,10 +4,10 @@ import { describeRule, type RaftRuleName } from '../../check/rules/rules.ts';
 import type { Row } from '../../results/report/failure-screen.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
-import { failureHeadline, type DeviationResult } from '../fixture/case-result.ts';
+import { failureHeadline, type CaseFailure } from '../fixture/case-result.ts';
 
 /** Returns the proven rule, or else the kind of failure. */
-export function titleOf({ provenRule, isCrash, isTimeout }: DeviationResult<CheckName>): string {
+export function titleOf({ provenRule, isCrash, isTimeout }: CaseFailure<CheckName>): string {
   if (provenRule !== undefined) return describeRule(provenRule);
   if (isCrash === true) return 'The node crashed.';
   return isTimeout === true
@@ -19,7 +19,9 @@ export function titleOf({ provenRule, isCrash, isTimeout }: DeviationResult<Chec
  * Says what the node should have done: the proven rule, or else what was expected, unless the headline says that. What
  * the test case was written to check is left to the report, because the node may well do that right.
  */
-export function ruleRows(result: DeviationResult<CheckName>): Row[] {
+export function ruleRows(
+  result: Pick<CaseFailure, 'provenRule' | 'expected' | 'seen' | 'needsExpected'>,
+): Row[] {
   const { provenRule, expected } = result;
   if (provenRule !== undefined) return provenRuleRows(provenRule);
   return failureHeadline(result).includes(expected) ? [] : [['expected', expected]];

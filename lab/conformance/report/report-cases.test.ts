@@ -11,10 +11,14 @@ import { countCrashPoints } from './crash-point-counts.ts';
 import { caseFormat } from './report-cases.ts';
 import { exitCodeOfCases } from '../fixture/suite-result.ts';
 import {
+  asAdvice,
+  failedCase,
   failureHeadline,
-  preconditionNotMet,
-  skippedOutcome,
-  type PassedOrSkipped,
+  inconclusiveCase,
+  passedCase,
+  requiringAdvice,
+  skippedCase,
+  withTranscript,
   type CaseResult,
 } from '../fixture/case-result.ts';
 import type { TestCase } from '../harness/test-case.ts';
@@ -24,13 +28,12 @@ import { examinedOf } from '../testdata/examined.ts';
 import { sectionOf } from './sections.ts';
 import { casesJunit, casesPage, concludedCases, jsonOf, terminalOf } from '../testdata/concluded.ts';
 
-const resultsOf = (name: string, result: PassedOrSkipped): CaseResult[] =>
-  selectCases(name).map((testCase) => ({ name: testCase.name, testCase, ms: 1, transcript: [], ...result }));
-
 const skip = withoutDiskFaults('no root');
 const examined = examinedOf({ peerMessages: 42 });
-const passed = resultsOf('one-vote', { outcome: 'passed', examined });
-const skipped = resultsOf('log-survives-restart', skippedOutcome('disk-faults', skip));
+const passed = selectCases('one-vote').map((testCase) => passedCase(testCase, examined));
+const skipped = selectCases('log-survives-restart').map((testCase) =>
+  skippedCase(testCase, 'disk-faults', skip),
+);
 const both = [...passed, ...skipped];
 
 test.each([
@@ -62,15 +65,6 @@ test('a run in which nothing passed is inconclusive', () => {
   expect(casesPage(skipped)).toMatch(/<h1[^>]*>Inconclusive/);
 });
 
-const allPassed = allCases.map((testCase): CaseResult => ({
-  name: testCase.name,
-  testCase,
-  ms: 1,
-  transcript: [],
-  outcome: 'passed',
-  examined,
-}));
-
 test('every test case belongs to a named section', () => {
   expect(allCases.map(sectionOf).find(({ name }) => name === 'other')).toBeUndefined();
 });
@@ -84,10 +78,10 @@ test('the page opens with the section of a failure, lists the failure first, and
     stepsRun: 1,
   } as const;
   const name = 'repeated-request-once';
-  const results = allPassed.map((result): CaseResult =>
-    result.testCase.name === name
-      ? { ...result, ...violation, outcome: 'failed', concern: 'safety', evidence: [] }
-      : result,
+  const results = allCases.map((testCase) =>
+    testCase.name === name
+      ? failedCase(testCase, { ...violation, concern: 'safety' })
+      : passedCase(testCase, examined),
   );
   const page = casesPage(results);
   const names = [...page.matchAll(/<td><code>(.*?)</g)].map(([, each]) => each);
@@ -99,8 +93,10 @@ test('the page opens with the section of a failure, lists the failure first, and
 });
 
 test('only the disk faults of crash points are counted as crash points', () => {
-  const outcome = { outcome: 'passed', examined: examinedOf({ diskFaults: 7, diskFaultsTried: 5 }) } as const;
-  const results = [...resultsOf('vote-waits-for-disk', outcome), ...resultsOf('one-write-fails', outcome)];
+  const counts = examinedOf({ diskFaults: 7, diskFaultsTried: 5 });
+  const results = ['vote-waits-for-disk', 'one-write-fails']
+    .flatMap(selectCases)
+    .map((testCase) => passedCase(testCase, counts));
   expect(countCrashPoints(results).join().match(/\d+/g)).toEqual(['5', '7']);
 });
 
@@ -114,6 +110,26 @@ test('the headline includes what was expected only if the failure needs that', (
   const failure = { expected: '<expected>', seen: '<seen>' };
   expect(failureHeadline(failure)).toBe('<seen>');
   expect(failureHeadline({ ...failure, needsExpected: true })).toMatch(/<expected>.*<seen>/);
+});
+
+test('advice is a pass, but not where it is required, and is then still no failure', () => {
+  const deviation = {
+    rule: 'steps-down',
+    expected: '',
+    seen: '<seen>',
+    isTimingIndependent: true,
+    stepsRun: 1,
+  } as const;
+  const advised = selectCases('one-vote').map((testCase) =>
+    asAdvice(failedCase(testCase, { ...deviation, concern: 'safety' })),
+  );
+  const required = advised.map(requiringAdvice);
+  expect([advised, required].map((results) => exitCodeOfCases(results))).toEqual([0, 3]);
+  for (const results of [advised, required])
+    expect(jsonOf(concludedCases(results))).toMatchObject({
+      findings: [],
+      answers: [{ outcome: 'broken', isAdvice: true, seen: '<seen>' }],
+    });
 });
 
 test('the wording of the terminal output', () => {
@@ -132,40 +148,28 @@ test('the wording of the terminal output', () => {
     { ...vote, from: 'n4', atMs: 20, isLost: true },
     { ...vote, from: 'n1', atMs: 30, kind: 'event', says: '<event>' },
   ];
-  const common = { ms: 1, transcript };
+  const recorded = (result: CaseResult): CaseResult => withTranscript(result, { transcript, events: [] });
   const violation = {
+    concern: 'safety',
     rule: 'one-vote-a-term',
     provenRule: 'one-vote-a-term',
     expected: '<expected>',
     seen: '<seen>',
     needsExpected: true,
-  } as const;
-  const failure = {
-    ...common,
-    ...violation,
-    outcome: 'failed',
-    concern: 'safety',
-    evidence: [],
     isTimingIndependent: true,
     stepsRun: 1,
   } as const;
-  const skipped = { reason: '<reason>', remedy: '<remedy>' };
-  const unmet = preconditionNotMet('<precondition>', '<seen>');
-  const results: CaseResult[] = [
-    { ...common, name: 'a', testCase: testCase('a'), outcome: 'passed', examined },
-    {
-      ...failure,
-      name: 'b',
-      testCase: testCase('b', { reports: ['etcd-io/etcd#13951, 2022', 'hashicorp/raft#94, 2016'] }),
-    },
-    { ...common, name: 'c', testCase: testCase('c'), ...unmet },
-    { ...common, name: 'd', testCase: testCase('d'), ...skippedOutcome('feature', skipped) },
-    { ...failure, outcome: 'advice', name: 'e', testCase: testCase('e') },
-  ];
-  const withMore = [
-    ...results,
-    ...['f', 'g'].map((name) => ({ ...failure, name, testCase: testCase(name) })),
-  ];
+  const results = [
+    passedCase(testCase('a'), examined),
+    failedCase(
+      testCase('b', { reports: ['etcd-io/etcd#13951, 2022', 'hashicorp/raft#94, 2016'] }),
+      violation,
+    ),
+    inconclusiveCase(testCase('c'), '<precondition>', '<seen>'),
+    skippedCase(testCase('d'), 'feature', { reason: '<reason>', remedy: '<remedy>' }),
+    asAdvice(failedCase(testCase('e'), violation)),
+  ].map(recorded);
+  const withMore = [...results, ...['f', 'g'].map((name) => recorded(failedCase(testCase(name), violation)))];
   const entries = [{ case: 'g', rule: violation.rule, reason: '<reason>' }];
   const sections = [
     terminalOf(concludedCases(results)),

@@ -1,4 +1,5 @@
 /** Describes the results of test cases for the reports. Their evidence is the transcript. */
+import type { Evidence } from '../../check/evidence.ts';
 import type { ExpectedFailures } from '../../check/expected/expected-failures.ts';
 import { describeLocation } from '../../explain/story/source-story.ts';
 import type { ViewerLink } from '../../results/report/viewer.ts';
@@ -8,16 +9,10 @@ import type { Finding } from '../../stages/result.ts';
 import { casesFormat } from '../../stages/stage-junit.ts';
 import { markup, nothing } from '../../support/escape.ts';
 import type { CheckName } from '../harness/outcome.ts';
+import type { TranscriptEntry } from '../harness/transcript.ts';
 import { caseKind, newFindings } from '../fixture/expected-results.ts';
 import type { CaseGroup } from '../fixture/findings.ts';
-import {
-  asCheck,
-  failureHeadline,
-  isDeviation,
-  isUnmetCase,
-  type CaseFailure,
-  type CaseResult,
-} from '../fixture/case-result.ts';
+import { isDeviation, isUnmetCase, type CaseFailure, type CaseResult } from '../fixture/case-result.ts';
 import { outputLink } from './case-output.ts';
 import { caseScreen, findingScreen, type CaseLinks } from './case-screen.ts';
 import { callList, caseHeadline, caseViewer } from './case-viewer.ts';
@@ -50,7 +45,7 @@ export function ranCases(
   // The test cases behind a failed probe all have its transcript.
   const isShown = (result: CaseResult): boolean =>
     result.outcome === 'failed' ||
-    unmet.find(({ transcript }) => transcript === result.transcript) === result;
+    unmet.find((each) => transcriptOf(each) === transcriptOf(result)) === result;
   return {
     kind: caseKind,
     results,
@@ -58,52 +53,59 @@ export function ranCases(
       ...reportedCase(result, linksOf(result)),
       view: isShown(result) ? viewOf(result, lessonOf?.(result)) : undefined,
     }),
-    findings: newFindings(results, expected).map((group) => findingOf(group, linksOf(group.evidence))),
+    findings: newFindings(results, expected).map((group) => findingOf(group, linksOf(group.clearest))),
   };
 }
 
 export function reportedCase(result: CaseResult<CheckName>, links: CaseLinks = {}): ReportedCheck {
   const { testCase, crash } = result;
   return {
-    ...(result.outcome === 'failed' ? withDetails(result) : asCheck(result)),
+    ...result,
+    ...(result.outcome === 'failed' && { evidence: [evidenceInWords(result)] }),
     says: testCase.says,
     source: testCase.source,
     section: sectionOf(testCase),
-    ...(result.outcome === 'advice' && { advice: failureHeadline(result) }),
     screen: isUnmetCase(result) ? caseScreen(result, links) : undefined,
     listed: callList(crash, 'soft'),
     fields: fieldsOf(result),
   };
 }
 
-/** States the evidence. Its events are the key lines of the transcript, which a crash-point test case has joined by now. */
-function withDetails(result: CaseFailure<CheckName>): CaseFailure<CheckName> {
-  const { expected, seen, location, crash, transcript } = result;
+/** For the reports that have only text. */
+function evidenceInWords(result: CaseFailure<CheckName>): Evidence {
+  const { expected, seen, location, crash, evidence } = result;
   const details = [
     ...(location === undefined ? [] : [`shows at ${describeLocation(location)}: ${location.action}`]),
     ...(crash?.calls ?? []),
-    ...renderTranscript(transcript),
+    ...renderTranscript(evidence[0]),
   ];
-  const events = transcript.flatMap(({ isKey }, at) => (isKey === true ? at : []));
-  const summary = `${titleOf(result)} Expected ${expected}; ${seen}`;
-  return { ...result, evidence: [{ summary, events, details }] };
+  return { ...evidence[0], summary: `${titleOf(result)} Expected ${expected}; ${seen}`, details };
 }
 
+/** Returns the fields that only a test case has in `rules.json`. */
 function fieldsOf(result: CaseResult<CheckName>): object {
-  const { testCase, ms, transcript, crash } = result;
+  const { testCase, ms, location, crash } = result;
+  const [{ transcript, events }] = result.evidence;
   return {
     rule: isDeviation(result) ? result.rule : testCase.rule,
     reports: testCase.reports ?? [],
     ...(isDeviation(result) && { expected: result.expected }),
-    ...(isUnmetCase(result) && { seen: result.seen, location: result.location }),
+    ...('seen' in result && { seen: result.seen, location }),
     ms,
-    transcript: transcript.map(({ nodes: _, isWitness: __, ...entry }) => entry),
+    transcript: transcript.map(({ nodes: _, ...entry }, at) => ({
+      ...entry,
+      ...(events.includes(at) && { isKey: true }),
+    })),
     ...(crash && { crash: { point: crash.point, calls: crash.calls } }),
   };
 }
 
+function transcriptOf({ evidence: [{ transcript }] }: CaseResult): readonly TranscriptEntry[] {
+  return transcript;
+}
+
 function hasEvidence(result: CaseResult): boolean {
-  return result.transcript.length > 0 || ('recording' in result && result.recording !== undefined);
+  return transcriptOf(result).length > 0 || result.recording !== undefined;
 }
 
 function viewOf(result: CaseResult, link: ViewerLink | undefined): CheckView {
@@ -117,11 +119,11 @@ function viewOf(result: CaseResult, link: ViewerLink | undefined): CheckView {
 }
 
 function findingOf(group: CaseGroup, links: CaseLinks): Finding {
-  const { evidence, others, symptom, conditions = [], severity, consequence } = group;
-  const { testCase, rule, provenRule, location } = evidence;
+  const { clearest, others, symptom, conditions = [], severity, consequence } = group;
+  const { testCase, rule, provenRule, location } = clearest;
   return {
     name: testCase.name,
-    cases: [evidence, ...others].map((failure) => failure.name),
+    cases: [clearest, ...others].map((failure) => failure.name),
     symptom,
     provenRule,
     conditions,

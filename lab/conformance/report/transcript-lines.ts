@@ -1,6 +1,7 @@
 /** Formats the messages and events of a test case as text. */
 import type { ScreenStep } from '../../results/report/failure-screen.ts';
 import { realNode } from '../harness/settings.ts';
+import type { CitedTranscript } from '../harness/transcript-line.ts';
 import { isSetup, type TranscriptEntry } from '../harness/transcript.ts';
 
 const linesShownDefault = 14;
@@ -14,15 +15,18 @@ export interface MergedLine extends Omit<TranscriptEntry, 'from' | 'to' | 'nodes
   readonly to: ReadonlySet<string>;
   /** The position of the line's last entry in the transcript. */
   readonly position: number;
+  /** Whether the evidence cites one of its entries. */
+  readonly isKey: boolean;
 }
 
 const mergeWindowMs = 2;
 
 /** Merges identical messages to or from several nodes, if they are less than `windowMs` apart. */
-export function mergedLines(transcript: readonly TranscriptEntry[], windowMs = mergeWindowMs): MergedLine[] {
+export function mergedLines({ transcript, events }: CitedTranscript, windowMs = mergeWindowMs): MergedLine[] {
   const lines: MergedLine[] = [];
   for (const [position, entry] of transcript.entries()) {
-    const { from, to, kind, says, atMs, isLost, isKey } = entry;
+    const { from, to, kind, says, atMs, isLost } = entry;
+    const isKey = events.includes(position);
     // Merge only into lines after the receiver's last message, so that a response never appears before its
     // request.
     const since = lines.findLastIndex((line) => line.from.has(to)) + 1;
@@ -32,8 +36,8 @@ export function mergedLines(transcript: readonly TranscriptEntry[], windowMs = m
     const isClose = similar !== undefined && atMs - similar.atMs < windowMs;
     if (isClose && (similar.from.has(from) || similar.to.has(to))) {
       const ends = { from: new Set([...similar.from, from]), to: new Set([...similar.to, to]) };
-      lines[lines.indexOf(similar)] = { ...similar, ...ends, position, ...(isKey && { isKey }) };
-    } else lines.push({ ...entry, from: new Set([from]), to: new Set([to]), position });
+      lines[lines.indexOf(similar)] = { ...similar, ...ends, position, isKey: isKey || similar.isKey };
+    } else lines.push({ ...entry, from: new Set([from]), to: new Set([to]), position, isKey });
   }
   return lines;
 }
@@ -44,13 +48,13 @@ export function describeLine({ from, to, kind, says, isLost }: MergedLine): stri
 }
 
 /** Returns one step for each message or event. */
-export function transcriptSteps(transcript: readonly TranscriptEntry[]): readonly ScreenStep[] {
-  const lines = mergedLines(transcript);
-  const end = lines.findLastIndex(({ isKey }) => isKey === true);
+export function transcriptSteps(cited: CitedTranscript): readonly ScreenStep[] {
+  const lines = mergedLines(cited);
+  const end = lines.findLastIndex(({ isKey }) => isKey);
   // A response does not name its request, so an earlier request without its own response would make it ambiguous.
-  const asked = lines.findLastIndex(({ isKey, kind }) => isKey === true && kind === 'request');
+  const asked = lines.findLastIndex(({ isKey, kind }) => isKey && kind === 'request');
   return lines.map((line, at) => ({
-    isKey: line.isKey === true,
+    isKey: line.isKey,
     ...(end >= 0 && at > end && { isAfterProof: true }),
     isInput:
       (line.kind === 'request' && at >= asked && !line.says.startsWith('GET /')) ||
@@ -73,11 +77,8 @@ export function lastExchanges(transcript: readonly TranscriptEntry[]): readonly 
 }
 
 /** Formats the end of a transcript and its earlier key messages, faults and overwrites, with one line per message or event. */
-export function renderTranscript(
-  transcript: readonly TranscriptEntry[],
-  linesShown = linesShownDefault,
-): readonly string[] {
-  const steps = transcriptSteps(transcript);
+export function renderTranscript(cited: CitedTranscript, linesShown = linesShownDefault): readonly string[] {
+  const steps = transcriptSteps(cited);
   const setup = steps
     .slice(0, -linesShown)
     .filter((step) => step.isSetup === true)

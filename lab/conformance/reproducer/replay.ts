@@ -9,7 +9,7 @@ import type { TestCase } from '../harness/test-case.ts';
 import { caseKind } from '../fixture/expected-results.ts';
 import { NodeLauncher } from '../fixture/node-launcher.ts';
 import { runPastStalls } from '../fixture/run-case.ts';
-import { interruptedResult, isDeviation, type CaseResult } from '../fixture/case-result.ts';
+import { interruptedCase, isDeviation, type CaseResult } from '../fixture/case-result.ts';
 import { CaseFixture, type CaseTarget } from '../fixture/case-fixture.ts';
 import { stepsCase } from '../steps/steps-case.ts';
 import { crashPointOf, isHandwritten, missingFeature, type ReproducerScript } from '../steps/steps.ts';
@@ -81,7 +81,7 @@ export async function replayOn(
     results.find(isDeviation) ??
     results.find(({ outcome }) => outcome !== 'passed') ??
     results[0] ??
-    interruptedResult(testCase);
+    interruptedCase(testCase);
   if (worst.outcome !== 'skipped' || worst.cause !== 'feature') return worst;
   const { features } = await fixture.profileFor(testCase);
   const index = scenario.steps.findIndex((step) => missingFeature(step, features) !== undefined);

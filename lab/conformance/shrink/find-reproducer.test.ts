@@ -3,7 +3,13 @@ import { setImmediate } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
 import type { CheckName } from '../harness/outcome.ts';
 import { caseNamed } from '../reproducer/replay-case.ts';
-import { asAdvice, preconditionNotMet, type CaseResult } from '../fixture/case-result.ts';
+import {
+  asAdvice,
+  failedCase,
+  inconclusiveCase,
+  passedCase,
+  type CaseResult,
+} from '../fixture/case-result.ts';
 import type { ReproducerStep } from '../steps/steps.ts';
 import { examinedOf } from '../testdata/examined.ts';
 import type { ReproducerCandidate } from './candidates.ts';
@@ -13,23 +19,18 @@ import { confirmingReplays } from './shrink.ts';
 type Result = CaseResult<CheckName>;
 type FakeNode = (steps: readonly string[], cancelled: AbortSignal) => Result | Promise<Result>;
 
-const common = { name: 'one-vote', testCase: caseNamed('one-vote'), ms: 1, transcript: [] };
-const passed: Result = { ...common, outcome: 'passed', examined: examinedOf({ peerMessages: 1 }) };
-const failed = (stepsRun: number, rule: CheckName = 'log-remembered'): Result => ({
-  ...common,
-  outcome: 'failed',
-  concern: 'safety',
-  evidence: [],
-  rule,
-  stepsRun,
-  expected: '',
-  seen: '',
-  isTimingIndependent: true,
-});
-const inconclusive = (wasOverloaded: boolean): Result => ({
-  ...common,
-  ...preconditionNotMet('', '', wasOverloaded),
-});
+const oneVote = caseNamed('one-vote');
+const passed: Result = passedCase(oneVote, examinedOf({ peerMessages: 1 }));
+const failed = (stepsRun: number, rule: CheckName = 'log-remembered'): Result =>
+  failedCase<CheckName>(oneVote, {
+    concern: 'safety',
+    rule,
+    stepsRun,
+    expected: '',
+    seen: '',
+    isTimingIndependent: true,
+  });
+const inconclusive = (wasOverloaded: boolean): Result => inconclusiveCase(oneVote, '', '', wasOverloaded);
 
 const candidateOf = (steps: readonly ReproducerStep[]): ReproducerCandidate => ({
   voters: 3,

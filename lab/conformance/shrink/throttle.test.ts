@@ -1,15 +1,14 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, jest, test } from '@jest/globals';
 import { caseNamed } from '../reproducer/replay-case.ts';
-import { preconditionNotMet, type CaseResult } from '../fixture/case-result.ts';
+import { inconclusiveCase, passedCase, type CaseResult } from '../fixture/case-result.ts';
 import { examinedOf } from '../testdata/examined.ts';
 import { throttled } from './throttle.ts';
 
-const common = { name: 'one-vote', testCase: caseNamed('one-vote'), ms: 1, transcript: [] };
-const passed: CaseResult = { ...common, outcome: 'passed', examined: examinedOf({ peerMessages: 1 }) };
+const testCase = caseNamed('one-vote');
+const passed = passedCase(testCase, examinedOf({ peerMessages: 1 }));
 const stalled: CaseResult = {
-  ...common,
-  ...preconditionNotMet('the lab runs without stalling', '', true),
+  ...inconclusiveCase(testCase, 'the lab runs without stalling', '', true),
   wasSpoiledByStall: true,
 };
 const call = [{ voters: 3, snapshotEntries: 8, steps: [] }, new AbortController().signal, 'search'] as const;

@@ -8,7 +8,7 @@ import { ownCodeSimulator, type Testbed } from '../../stages/testbed/testbed.ts'
 import type { Skip } from '../../support/check-outcome.ts';
 import { allCases, knownCases, selectCases } from '../cases/all-cases.ts';
 import type { TestCase } from '../harness/test-case.ts';
-import { resultWithoutRun, skippedOutcome } from '../fixture/case-result.ts';
+import { skippedCase } from '../fixture/case-result.ts';
 import type { CaseSimulator } from './case-simulator.ts';
 import { concludeCases } from './conformance-stage.ts';
 import type { CaseRun } from './evidence.ts';
@@ -74,6 +74,6 @@ async function runPromisedCases(
     cases.filter((testCase) => !leftOut.includes(testCase)),
   );
   if (run.obstacle !== undefined) return run;
-  const skips = leftOut.map((testCase) => resultWithoutRun(testCase, skippedOutcome('feature', noPowerCuts)));
+  const skips = leftOut.map((testCase) => skippedCase(testCase, 'feature', noPowerCuts));
   return { ...run, results: [...run.results, ...skips] };
 }

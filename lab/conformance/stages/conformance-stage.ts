@@ -1,6 +1,7 @@
 /** The stages `conformance` and `crash-points`: test cases, in which one real node runs among fake peers. */
 import type { RanChecks } from '../../stages/checks/conclude-checks.ts';
 import { reportChecks } from '../../stages/checks/report-checks.ts';
+import { labelOf } from '../../stages/checks/reported-check.ts';
 import { skippedChecks, skippedStage, type StageResult } from '../../stages/result.ts';
 import { expectedFlag, interrupted, type StageContext } from '../../stages/stage.ts';
 import { verifyCommand, type Testbed } from '../../stages/testbed/testbed.ts';
@@ -10,7 +11,7 @@ import { countCrashPoints, crashPointGaps } from '../report/crash-point-counts.t
 import { caseFormat, ranCases } from '../report/report-cases.ts';
 import { newFindings } from '../fixture/expected-results.ts';
 import { NodeNotTestable } from '../fixture/node-not-testable.ts';
-import { isUnmetCase, type CaseResult } from '../fixture/case-result.ts';
+import { isUnmetCase, withTranscript, type CaseResult } from '../fixture/case-result.ts';
 import type { CaseFiles } from './case-files.ts';
 import type { CaseSimulator } from './case-simulator.ts';
 import type { CaseRun, ConformanceEvidence } from './evidence.ts';
@@ -50,7 +51,7 @@ export async function concludeCases(
   const withoutPeers = obstacle && 'error' in obstacle ? skippedStage(stage, 'feature', obstacle) : undefined;
   if (withoutPeers !== undefined && ran.length === 0)
     return { ...withoutPeers, evidence: { run, results: [] } };
-  const worst = newFindings(ran, context.expected)[0]?.evidence;
+  const worst = newFindings(ran, context.expected)[0]?.clearest;
   if (left.length > 0 && worst === undefined && (obstacle === undefined || context.signal.aborted))
     throw interrupted('before all test cases had run');
 
@@ -78,7 +79,7 @@ export async function concludeCases(
   };
   const lessonOf = files && (await options.saveLinked?.(folder, results));
   const describing = { expected: context.expected, linksOf, lessonOf };
-  const passed = results.filter(({ outcome }) => outcome === 'passed');
+  const passed = results.filter((result) => labelOf(result) === 'passed');
   const concluded = await reportChecks(
     testbed,
     // No file of expected failures accepts a node that does not start.
@@ -102,8 +103,8 @@ export async function concludeCases(
 
 /** The first of the results has the evidence, and is the failure if the node did not start. */
 function resultsNotRun(cases: readonly TestCase[], obstacle: NodeNotTestable, isDown: boolean): CaseResult[] {
-  return cases.map((testCase, at) => ({
-    ...resultNotRun(testCase, obstacle, isDown && at === 0),
-    ...(at === 0 && { transcript: obstacle.transcript, ...obstacle.replayed }),
-  }));
+  return cases.map((testCase, at) => {
+    const result = resultNotRun(testCase, obstacle, isDown && at === 0);
+    return at === 0 ? { ...withTranscript(result, obstacle.evidence), ...obstacle.replayed } : result;
+  });
 }

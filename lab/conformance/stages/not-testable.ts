@@ -1,5 +1,4 @@
 /** The results and the screen for a node on which no test case can run. */
-import { failedCheck } from '../../check/check-result.ts';
 import { NodeStartError } from '../../cluster/cluster.ts';
 import { guaranteesOfSpec } from '../../cluster/node-spec.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
@@ -8,7 +7,7 @@ import type { CheckName } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { notTestableScreen } from '../report/case-screen.ts';
 import type { NodeNotTestable } from '../fixture/node-not-testable.ts';
-import { preconditionNotMet, resultWithoutRun, type CaseResult } from '../fixture/case-result.ts';
+import { failedCase, inconclusiveCase, type CaseResult } from '../fixture/case-result.ts';
 
 /** The name under which the output of a node that could not be tested is saved. */
 export const startOutput = 'start';
@@ -43,17 +42,15 @@ export function resultNotRun<Rule extends CheckName>(
   { why: seen, wasOverloaded, output }: NodeNotTestable,
   isFailure: boolean,
 ): CaseResult<Rule> {
-  if (!isFailure) return resultWithoutRun(testCase, preconditionNotMet('n1 runs', seen, wasOverloaded));
-  return {
-    ...failedCheck(testCase.name, 'safety', seen),
-    testCase,
-    ms: 0,
-    transcript: [],
+  if (!isFailure) return inconclusiveCase(testCase, 'n1 runs', seen, wasOverloaded);
+  const failure = failedCase(testCase, {
+    concern: 'safety',
     rule: testCase.rule,
     expected: 'n1 to start',
-    output,
+    seen,
     isCrash: true,
     isTimingIndependent: true,
     stepsRun: 0,
-  };
+  });
+  return { ...failure, output };
 }

@@ -17,10 +17,10 @@ import { caseKind } from '../fixture/expected-results.ts';
 import { NodeNotTestable } from '../fixture/node-not-testable.ts';
 import { failureOfCase } from '../fixture/severity.ts';
 import {
-  interruptedResult,
+  interruptedCase,
   isDeviation,
-  resultWithoutRun,
-  skippedOutcome,
+  requiringAdvice,
+  skippedCase,
   type CaseResult,
 } from '../fixture/case-result.ts';
 import { nodeRecord } from '../../results/run-store/node-record.ts';
@@ -59,9 +59,7 @@ export async function replayStage(
   const evidence = await replay(testbed, context, options);
   const { result, obstacle } = evidence;
   const isDown = obstacle instanceof NodeNotTestable && failedToStart(node, obstacle);
-  // A reproducer asks for this behaviour on purpose, so advice is no pass.
-  const counted = result.outcome === 'advice' ? { ...result, isRequired: true as const } : result;
-  const ran = { kind: caseKind, results: [counted], describe: (each: typeof counted) => reportedCase(each) };
+  const ran = { kind: caseKind, results: [requiringAdvice(result)], describe: reportedCase };
   const checks = concludeChecks(node, isDown ? {} : context, ran).checks.map((check) => ({
     ...check,
     name: file,
@@ -119,7 +117,7 @@ async function replay(
   try {
     if (host.clock === 'virtual') {
       const run = await runCases(testbed, context, named === undefined ? [] : [named]);
-      if (run.obstacle === undefined) return { result: run.results[0] ?? interruptedResult(testCase) };
+      if (run.obstacle === undefined) return { result: run.results[0] ?? interruptedCase(testCase) };
       obstacle = run.obstacle;
     } else if (obstacle === undefined) {
       const options = { signal: context.signal, expected: context.expected, ...(times && { times }) };
@@ -131,7 +129,7 @@ async function replay(
   }
   if (obstacle instanceof NodeNotTestable)
     return { obstacle, result: resultNotRun(testCase, obstacle, failedToStart(node, obstacle)) };
-  return { obstacle, result: resultWithoutRun(testCase, skippedOutcome('feature', obstacle)) };
+  return { obstacle, result: skippedCase(testCase, 'feature', obstacle) };
 }
 
 async function explain(
@@ -140,11 +138,10 @@ async function explain(
   file: string,
   folder: string,
 ): Promise<FailureScreen> {
-  const output = 'output' in result ? result : {};
-  const path = await saveOutput(folder, 'replay', output);
+  const path = await saveOutput(folder, 'replay', result);
   const actions = isHandwritten(reproducer) ? undefined : describeSteps(reproducer.steps);
   if (isDeviation(result)) return caseScreen(result, { outputPath: path }, actions);
   const why = result.outcome === 'inconclusive' ? result.reason : result.outcome;
   const headline = `The replay of ${file} proved nothing: ${why}`;
-  return withCaseOutput({ verdict: 'undecided', headline, links: [] }, output, path);
+  return withCaseOutput({ verdict: 'undecided', headline, links: [] }, result, path);
 }

@@ -4,7 +4,7 @@ import type { TestCase } from '../harness/test-case.ts';
 import { NodeNotTestable, NoPeerProtocol } from '../fixture/node-not-testable.ts';
 import { mayYetGiveEvidence } from '../fixture/run-case.ts';
 import { caseKind } from '../fixture/expected-results.ts';
-import { isUnmetCase, type CaseResult } from '../fixture/case-result.ts';
+import { isUnmetCase, requiringAdvice, type CaseResult } from '../fixture/case-result.ts';
 import type { Feature } from '../../formats/plan/features.ts';
 import { runChecks, type Fixture } from '../../stages/checks/run-checks.ts';
 import { LabError } from '../../support/lab-error.ts';
@@ -32,9 +32,8 @@ export async function runCases(
   const found = new Map<string, CaseResult>();
   const onResult = (own: CaseResult): void => {
     const result: CaseResult = {
-      ...own,
+      ...(options.isCheckpoint === true ? requiringAdvice(own) : own),
       ...(testbed.node.labSyncsWrites === true && { isCourseCode: true }),
-      ...(options.isCheckpoint === true && own.outcome === 'advice' && { isRequired: true }),
     };
     found.set(result.name, result);
     options.onResult?.(result);
@@ -131,7 +130,7 @@ export async function runUntilUnmet(
     ...options,
     onResult(result) {
       results[all.findIndex(({ name }) => name === result.name)] = result;
-      if (isUnmetCase(firstOpen())) decided.abort();
+      if (firstOpen() !== undefined) decided.abort();
     },
   });
   const first = firstOpen();

@@ -5,6 +5,7 @@
 import { expect, test } from '@jest/globals';
 import { readFileSync } from 'node:fs';
 import type { Cluster } from '../../cluster/cluster.ts';
+import { labelOf } from '../../stages/checks/reported-check.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import { simulatedSingleNode } from '../../sim/conformance.ts';
 import { bugReports } from '../../sim/testdata/bug-reports/bug-reports.ts';
@@ -182,7 +183,7 @@ async function run(steps: readonly ReproducerStep[], mutant?: string): Promise<C
 
 test.each(bugs)('%s violates %s', async (mutant, rule, steps) => {
   expect(await run(steps, mutant)).toMatchObject({ outcome: 'failed', rule });
-  expect(await run(steps)).toMatchObject({ outcome: 'passed' });
+  expect(labelOf(await run(steps))).toBe('passed');
 });
 
 test('a follower that rejects a conflicting entry forever fails, although its log is intact', async () => {
@@ -196,7 +197,7 @@ test('a follower that rejects a conflicting entry forever fails, although its lo
 
 test('the transcript ends with the stale read', async () => {
   const [, , steps] = bugs.find(([mutant]) => mutant === 'stale-reads') ?? [];
-  const { transcript } = await run(steps ?? [], 'stale-reads');
+  const [{ transcript }] = (await run(steps ?? [], 'stale-reads')).evidence;
   const requests = transcript.filter(({ from }) => from === 'client').map(({ says }) => says);
   expect(requests).toEqual(['GET x']);
 });
@@ -205,7 +206,7 @@ test('the transcript ends with the stale read', async () => {
 const randomSteps = readFileSync(new URL('testdata/random-steps.jsonl', import.meta.url), 'utf8');
 
 test.each(randomSteps.trim().split('\n'))('a correct node passes the random sequence %#', async (line) => {
-  expect(await run(JSON.parse(line) as ReproducerStep[])).toMatchObject({ outcome: 'passed' });
+  expect(labelOf(await run(JSON.parse(line) as ReproducerStep[]))).toBe('passed');
 });
 
 test('a step that needs a missing feature is skipped by the fixture, and is a usage error in a replay', async () => {

@@ -63,7 +63,7 @@ test('a failure names the transcript lines that prove it', async () => {
     mutant: mutantNamed('votes-twice'),
     cases: selectCases('one-vote'),
   });
-  const [check] = concludedCases(result === undefined ? [] : [result]).checks;
-  const lines = check?.evidence?.[0]?.events.map((at) => result?.transcript[at]?.says) ?? [];
+  const { transcript = [], events = [] } = result?.evidence[0] ?? {};
+  const lines = events.map((at) => transcript[at]?.says);
   expect(lines.filter((says) => says?.includes('RequestVote')).length).toBeGreaterThanOrEqual(2);
 });

@@ -20,8 +20,8 @@ async function resultOf(name: string, mutant?: string): Promise<CaseResult> {
 }
 
 test('the node has only the fields that its messages show, and none after a restart', async () => {
-  const { transcript } = await resultOf('vote-survives-restart', 'forgets-vote');
-  const states = caseCaptions(transcript).map(({ nodes }) => nodes?.[0]);
+  const { evidence } = await resultOf('vote-survives-restart', 'forgets-vote');
+  const states = caseCaptions(evidence[0]).map(({ nodes }) => nodes?.[0]);
   const restart = states.findIndex((node) => node?.state === 'starting');
   expect([restart - 1, restart, -1].map((at) => states.at(at)?.fields)).toEqual([
     { term: 20, vote: 'n2' },
@@ -31,7 +31,7 @@ test('the node has only the fields that its messages show, and none after a rest
 });
 
 test('a fake leader has a log, but an acknowledgement gives the node none', async () => {
-  const { transcript } = await resultOf('late-append-deletes-nothing');
+  const [{ transcript }] = (await resultOf('late-append-deletes-nothing')).evidence;
   const { nodes = [] } = transcript.find(({ topic }) => topic === 'answer') ?? {};
   expect(nodes.map(({ log }) => log?.map(({ command }) => command))).toEqual([
     undefined,
@@ -42,7 +42,7 @@ test('a fake leader has a log, but an acknowledgement gives the node none', asyn
 test.each(['follower-led-back', 'write-waits-for-majority', 'commits-known-entries-only'])(
   'in %s, every response follows a request that has arrived',
   async (name) => {
-    const { transcript } = await resultOf(name);
+    const [{ transcript }] = (await resultOf(name)).evidence;
     const unprompted = transcript.filter(
       (line, at) =>
         line.kind === 'answer' &&
@@ -54,17 +54,19 @@ test.each(['follower-led-back', 'write-waits-for-majority', 'commits-known-entri
 );
 
 test('the restart between two votes is a key event', async () => {
-  const { transcript } = await resultOf('vote-survives-restart', 'forgets-vote');
-  const keys = transcript.filter(({ isKey }) => isKey === true);
-  expect(keys.slice(-3).map(({ kind }) => kind)).toEqual(['event', 'call', 'answer']);
+  const [{ transcript, events }] = (await resultOf('vote-survives-restart', 'forgets-vote')).evidence;
+  expect(events.slice(-3).map((at) => transcript[at]?.kind)).toEqual(['event', 'call', 'answer']);
 });
 
-test('a stored transcript has no states, and is shown without any', async () => {
+test('a stored transcript marks the cited lines, and has no states', async () => {
   const result = await resultOf('one-vote', 'votes-twice');
-  const { answers } = jsonOf(concludedCases([result])) as { answers: [Pick<CaseResult, 'transcript'>] };
+  const { answers } = jsonOf(concludedCases([result])) as { answers: [{ transcript: object[] }] };
   const [{ transcript }] = answers;
-  expect(caseCaptions(transcript).flatMap(({ nodes = [] }) => nodes)).toEqual([]);
-  expect(caseViewerPage({ ...result, transcript })).toContain('n1 → n3  term 20, vote granted');
+  const keys = transcript.flatMap((line, at) => ('isKey' in line ? at : []));
+  expect(keys).not.toEqual([]);
+  expect(keys).toEqual(result.evidence[0].events);
+  expect(transcript.filter((line) => 'nodes' in line)).toEqual([]);
+  expect(caseViewerPage(result)).toContain('n1 → n3  term 20, vote granted');
 });
 
 test('apart from its scripts and style sheets, the viewer can be bundled for a browser', async () => {

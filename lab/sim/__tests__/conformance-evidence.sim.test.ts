@@ -12,6 +12,7 @@ import type { CaseResult } from '../../conformance/fixture/case-result.ts';
 import { type TestCase, needsDiskFaults } from '../../conformance/harness/test-case.ts';
 import { casesWithoutCrashPoints, selectCases } from '../../conformance/cases/all-cases.ts';
 import type { EndpointRequest } from '../../adapters/endpoint.ts';
+import { labelOf } from '../../stages/checks/reported-check.ts';
 import { runCasesInVirtualTime } from '../conformance.ts';
 import { withoutDiskFaults } from '../../support/check-outcome.ts';
 import { LabError } from '../../support/lab-error.ts';
@@ -31,7 +32,7 @@ function run(cases: readonly TestCase[], { mutant, change, labSyncsWrites }: Set
 }
 
 const namesOf = (results: readonly CaseResult[], outcome: CaseResult['outcome']): string[] =>
-  results.flatMap((result) => (result.outcome === outcome ? result.testCase.name : [])).toSorted();
+  results.flatMap((result) => (labelOf(result) === outcome ? result.testCase.name : [])).toSorted();
 
 /**
  * A defect in the node under test. The defect stays off until a test case starts. Before that, the harness

@@ -27,8 +27,8 @@ test.each([
   ['commits-what-anyone-holds', 'committed-on-quorum', 'two-of-five-commit-nothing'],
 ])('%s fails several test cases, and its first finding is %s', async (bug, rule, name) => {
   const findings = await findingsIn(bug);
-  expect(findings[0]).toMatchObject({ evidence: { rule, testCase: { name } } });
-  expect(findings.flatMap(({ evidence, others }) => [evidence, ...others]).length).toBeGreaterThan(1);
+  expect(findings[0]).toMatchObject({ clearest: { rule, testCase: { name } } });
+  expect(findings.flatMap(({ clearest, others }) => [clearest, ...others]).length).toBeGreaterThan(1);
 });
 
 test.each([
@@ -37,7 +37,7 @@ test.each([
   ['votes-twice', 'leaves-gaps', ['agrees-before-appending', 'one-vote-a-term']],
 ])('%s and %s are both listed', async (one, other, rules) => {
   const findings = await findingsIn(one, other);
-  expect(findings.map(({ evidence }) => evidence.rule)).toEqual(expect.arrayContaining(rules));
+  expect(findings.map(({ clearest }) => clearest.rule)).toEqual(expect.arrayContaining(rules));
 });
 
 test('a refused vote stops progress, and is a liveness failure', async () => {

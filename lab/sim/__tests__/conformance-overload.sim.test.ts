@@ -9,6 +9,7 @@ import { casesWithoutCrashPoints } from '../../conformance/cases/all-cases.ts';
 import { runCasesOn } from '../../conformance/fixture/case-batches.ts';
 import { isDeviation } from '../../conformance/fixture/case-result.ts';
 import { CaseFixture } from '../../conformance/fixture/case-fixture.ts';
+import { labelOf } from '../../stages/checks/reported-check.ts';
 import { referenceCluster } from '../reference/reference-program.ts';
 import { realConditions } from '../world/conditions.ts';
 import { concludedCases, terminalOf } from '../../conformance/testdata/concluded.ts';
@@ -72,6 +73,6 @@ test.each(seeds([1], 20))(
     const results = await runCasesOn(fixture, casesWithoutCrashPoints);
     const failed = results.filter(isDeviation);
     expect(failed.map((result) => terminalOf(concludedCases([result])))).toEqual([]);
-    expect(results.filter(({ outcome }) => outcome === 'passed').length).toBeGreaterThanOrEqual(passedMin);
+    expect(results.filter((result) => labelOf(result) === 'passed').length).toBeGreaterThanOrEqual(passedMin);
   },
 );

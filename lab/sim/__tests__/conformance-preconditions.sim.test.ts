@@ -10,6 +10,7 @@ import { rewriteIncoming, rewriteOutgoing } from '@raft-lab/node/mutants/interce
 import { exitCodeOfCases } from '../../conformance/fixture/suite-result.ts';
 import type { CaseResult } from '../../conformance/fixture/case-result.ts';
 import { allCases } from '../../conformance/cases/all-cases.ts';
+import { labelOf } from '../../stages/checks/reported-check.ts';
 import { runCasesInVirtualTime } from '../conformance.ts';
 
 const ignoresLargeEntries: Mutation = {
@@ -43,13 +44,14 @@ function run(
 
 const summarize = (result: CaseResult): unknown => [
   result.testCase.name,
-  result.outcome === 'failed' ? result.rule : result.outcome,
+  result.outcome === 'failed' ? result.rule : labelOf(result),
 ];
 
 test('a follower that ignores large entries fails, and the ignored request is a key message', async () => {
   const [result] = await run(ignoresLargeEntries, ['long-log-survives-restart']);
-  expect(result?.transcript).toContainEqual(
-    expect.objectContaining({ from: 'n2', topic: 'entries', isKey: true }),
+  const { transcript = [], events = [] } = result?.evidence[0] ?? {};
+  expect(events.map((at) => transcript[at])).toContainEqual(
+    expect.objectContaining({ from: 'n2', topic: 'entries' }),
   );
   expect(result).toMatchObject({
     outcome: 'failed',

@@ -9,6 +9,7 @@ import { Raft } from '@raft-lab/node/core/raft.ts';
 import type { RaftStatus } from '@raft-lab/node/core/status.ts';
 import type { ChangeParts, Mutant } from '@raft-lab/node/mutants/mutant.ts';
 import { withCore } from '@raft-lab/node/mutants/interceptors.ts';
+import { labelOf } from '../../stages/checks/reported-check.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import { carriesEntries } from '../../conformance/harness/calls.ts';
 import { changeMembers } from '../../conformance/harness/members.ts';
@@ -24,7 +25,7 @@ import { runCasesInVirtualTime } from '../conformance.ts';
 async function violatedRule(run: (harness: Harness) => Promise<void>, mutant?: Mutant): Promise<unknown> {
   const cases = selectCases('equal-log-gets-vote').map((testCase) => ({ ...testCase, run }));
   const [result] = await runCasesInVirtualTime({ seed: 1, cases, mutant });
-  return result?.outcome === 'failed' ? result.rule : result?.outcome;
+  return result?.outcome === 'failed' ? result.rule : result && labelOf(result);
 }
 
 const faulty = (parts: ChangeParts): Mutant => ({ name: 'faulty', parts });

@@ -4,6 +4,7 @@
  */
 import { expect, test } from '@jest/globals';
 import { selectCases } from '../../conformance/cases/all-cases.ts';
+import { labelOf } from '../../stages/checks/reported-check.ts';
 import { runCasesInVirtualTime } from '../conformance.ts';
 import { oneVoteRequestAtATime, situations } from '../testdata/situations.ts';
 
@@ -22,7 +23,7 @@ test.each(Object.entries(situations))('%s', async (name, mutation) => {
       ...options,
       ...(mutant && { mutant: { name, ...mutant } }),
     });
-    return result?.outcome;
+    return result && labelOf(result);
   };
   expect(await outcomeOf(mutation)).toBe(getAdvice.includes(name) ? 'advice' : 'failed');
   expect(await outcomeOf()).toBe('passed');
@@ -33,6 +34,6 @@ test.each([1, 2, 3, 4, 5])(
   async (seed) => {
     const cases = selectCases('time-outs-drawn-anew');
     const results = await runCasesInVirtualTime({ seed, cases, mutant: oneVoteRequestAtATime });
-    expect(results).toMatchObject([{ outcome: 'passed' }]);
+    expect(results.map(labelOf)).toEqual(['passed']);
   },
 );

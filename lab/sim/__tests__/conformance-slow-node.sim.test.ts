@@ -5,6 +5,7 @@ import { expect, test } from '@jest/globals';
 import { casesWithoutCrashPoints, selectCases } from '../../conformance/cases/all-cases.ts';
 import type { Harness } from '../../conformance/harness/harness.ts';
 import type { TestCase } from '../../conformance/harness/test-case.ts';
+import { labelOf } from '../../stages/checks/reported-check.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import { runCasesInVirtualTime } from '../conformance.ts';
 import { sampled } from '../../support/testing/sampled.ts';
@@ -45,5 +46,5 @@ test.each(
 test('a slow node passes the read index test cases', async () => {
   const names = casesWithoutCrashPoints.map(({ name }) => name).filter((name) => name.includes('read-index'));
   const results = await runCasesInVirtualTime({ seed: 1, cases: hurried(names) });
-  expect(results.filter(({ outcome }) => outcome !== 'passed')).toEqual([]);
+  expect(results.filter((result) => labelOf(result) !== 'passed')).toEqual([]);
 });

@@ -10,6 +10,7 @@ import { CaseFixture } from '../../conformance/fixture/case-fixture.ts';
 import { stepsCase } from '../../conformance/steps/steps-case.ts';
 import type { Receivers, ReproducerStep } from '../../conformance/steps/steps.ts';
 import { stallMsMax } from '../../formats/plan/plan.ts';
+import { labelOf } from '../../stages/checks/reported-check.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import { withVariants } from '../reference/changed-node.ts';
 import { runCasesInVirtualTime, simulatedSingleNode } from '../conformance.ts';
@@ -26,7 +27,7 @@ function run(node: Node, ...names: readonly string[]): Promise<readonly CaseResu
 /** Returns the violated rule of each failure, and the outcome of every other test case, by name. */
 async function verdicts(node: Node, ...names: readonly string[]): Promise<Record<string, string>> {
   const verdictOf = (result: CaseResult): string =>
-    result.outcome === 'failed' ? result.rule : result.outcome;
+    result.outcome === 'failed' ? result.rule : labelOf(result);
   const results = await run(node, ...names);
   return Object.fromEntries(results.map((result) => [result.testCase.name, verdictOf(result)]));
 }
@@ -62,8 +63,10 @@ test.each([
 test('no fake peer leads in term 0, even if the node ignores a vote request of term 1', async () => {
   const node = withVariants(['refuses-votes-silently', 'term-zero-is-local']);
   const [result] = await run(node, 'candidate-votes-for-itself-only');
-  expect(result?.outcome).toBe('passed');
-  expect(result?.transcript.filter(({ says }) => says.startsWith('AppendEntries term 0'))).toEqual([]);
+  expect(result && labelOf(result)).toBe('passed');
+  expect(
+    result?.evidence[0].transcript.filter(({ says }) => says.startsWith('AppendEntries term 0')),
+  ).toEqual([]);
 });
 
 test('a node is not blamed for taking a replayed command for its own', async () => {
@@ -130,7 +133,7 @@ test('a node with long timeouts is not blamed for what it sends after a disk sta
       },
     }));
   const results = await runCasesInVirtualTime({ seed: 1, mutant: withVariants(['no-pre-vote']), cases });
-  expect(results.map(({ outcome }) => outcome)).toEqual(['passed', 'passed']);
+  expect(results.map(labelOf)).toEqual(['passed', 'passed']);
 });
 
 describe('in a scenario', () => {
@@ -138,7 +141,7 @@ describe('in a scenario', () => {
   const outcomeOf = async (node: Node, steps: readonly ReproducerStep[]): Promise<string> => {
     const open = simulatedSingleNode({ seed: 1, mutant: { name: 'changed', ...node } });
     await using fixture = new CaseFixture({ open });
-    return (await fixture.run(stepsCase({ voters: 5, snapshotEntries: 8, steps }))).outcome;
+    return labelOf(await fixture.run(stepsCase({ voters: 5, snapshotEntries: 8, steps })));
   };
 
   test('a new leader catches up a follower that rejects most requests', async () => {

@@ -6,6 +6,7 @@ import { selectCases } from '../../conformance/cases/all-cases.ts';
 import { splitsOf } from '../../formats/plan/generate/core-plans.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import { run } from '../../run/run.ts';
+import { labelOf } from '../../stages/checks/reported-check.ts';
 import { clusterPlans } from '../../stages/search/cluster-plans.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import { runCasesInVirtualTime } from '../conformance.ts';
@@ -28,7 +29,7 @@ test.each([
     cases: selectCases(name),
     wrapCluster: (cluster) => (hasAdapter ? asStore(cluster) : cluster),
   });
-  expect(results.map((result) => result.outcome)).toEqual([outcome]);
+  expect(results.map(labelOf)).toEqual([outcome]);
 });
 
 async function unpassed(plan: Plan, mutant?: string): Promise<string[]> {

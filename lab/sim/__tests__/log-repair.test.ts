@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { selectCases } from '../../conformance/cases/all-cases.ts';
 import { allDelivered, lostTo } from '../../conformance/harness/delivery.ts';
 import type { Harness } from '../../conformance/harness/harness.ts';
+import { labelOf } from '../../stages/checks/reported-check.ts';
 import { runCasesInVirtualTime } from '../conformance.ts';
 
 test('a leader that repairs logs only after a write fails only the test case for repairs', async () => {
@@ -20,6 +21,6 @@ test('a leader that repairs logs only after a write fails only the test case for
     },
   }));
   const results = await runCasesInVirtualTime({ seed: 1, cases });
-  expect(results.map(({ outcome }) => outcome)).toEqual(['failed', 'passed', 'passed']);
+  expect(results.map(labelOf)).toEqual(['failed', 'passed', 'passed']);
   expect(results[0]).toMatchObject({ impact: { severity: 'harmless' } });
 });

@@ -32,13 +32,16 @@ function certainResponseTo(at: number, lines: readonly TranscriptEntry[]): Trans
 /** Returns the properties that a result lacks, each with the name of its test case. */
 export function flawsOfProof(result: CaseResult): string[] {
   if (!isDeviation(result)) return [];
-  const { transcript, outcome, isTimeout, isCrash, rule } = result;
-  const isInaction = outcome === 'advice' || isTimeout === true || rule === 'clients-answered';
-  const keys = transcriptSteps(transcript).filter(({ isKey }) => isKey === true);
-  const at = transcript.findIndex(({ isWitness }) => isWitness === true);
+  const { advice, isTimeout, isCrash, rule } = result;
+  const [cited] = result.evidence;
+  const { transcript, events, witness: at = -1 } = cited;
+  const isInaction = advice !== undefined || isTimeout === true || rule === 'clients-answered';
+  const keys = transcriptSteps(cited).filter(({ isKey }) => isKey === true);
+  const keyLines = new Set(events.map((position) => transcript[position]));
   const [witness, past] = [transcript[at], transcript.slice(0, Math.max(0, at))];
-  const diagram = caseDiagram(mergedLines(transcript)).text;
-  const proof = transcript.slice(0, transcript.findLastIndex(({ isKey }) => isKey === true) + 1);
+  const restart = past.findLast(({ says }) => says.endsWith('restarted'));
+  const diagram = caseDiagram(mergedLines(cited)).text;
+  const proof = transcript.slice(0, (events.at(-1) ?? -1) + 1);
   const before = witness === undefined ? proof : past;
   const showsLast = (pattern: RegExp): boolean => {
     const [last] = pattern.exec(before.findLast(({ says }) => pattern.test(says))?.says ?? '') ?? [];
@@ -48,18 +51,18 @@ export function flawsOfProof(result: CaseResult): string[] {
   const properties = {
     'has key steps': keys.length > 0,
     'has few key steps': keys.length <= keyStepsMax,
-    'has a witness': witness?.isKey === true || isInaction || isCrash === true,
+    'has a witness': events.includes(at) || isInaction || isCrash === true,
     'has the request of each key response': proof.every(
       (line, position) =>
-        line.isKey !== true ||
+        !keyLines.has(line) ||
         line.kind !== 'answer' ||
         proof
           .slice(0, position)
-          .some((each) => each.isKey === true && isRequest(each) && isReturn(each, line)),
+          .some((each) => keyLines.has(each) && isRequest(each) && isReturn(each, line)),
     ),
-    'has the response to each key request': proof.every(({ isKey }, position) => {
-      const response = isKey === true ? certainResponseTo(position, proof) : undefined;
-      return response === undefined || response.isKey === true;
+    'has the response to each key request': proof.every((line, position) => {
+      const response = keyLines.has(line) ? certainResponseTo(position, proof) : undefined;
+      return response === undefined || keyLines.has(response);
     }),
     'has the last request of the operator': showsLast(/^(?:POST|PUT) \/.*/),
     'has the last configuration entry': showsLast(/\bvoters(?: n\d+)+/),
@@ -69,9 +72,7 @@ export function flawsOfProof(result: CaseResult): string[] {
     'states no unproven rule':
       result.provenRule !== undefined ||
       ![...rows.values()].some((text) => ruleSentences.some((says) => text.includes(says))),
-    'has the last restart before the witness':
-      past.findLast(({ says }) => says.endsWith('restarted'))?.isKey !== undefined ||
-      !past.some(({ says }) => says.endsWith('restarted')),
+    'has the last restart before the witness': restart === undefined || keyLines.has(restart),
     'draws every key step': keys.every(({ text }) => diagram.includes(markup`◆ ${text}`.text)),
     'has a short headline': failureHeadline(result).length <= headlineLengthMax,
   };

@@ -8,13 +8,10 @@ import {
   type ExpectedFailures,
   type ObservedFailure,
 } from '../../check/expected/expected-failures.ts';
+import { labelOf } from './reported-check.ts';
 
 export interface Named {
   readonly name: string;
-}
-
-export interface NamedResult extends Named {
-  readonly outcome: CheckResult['outcome'] | 'advice';
 }
 
 export interface CheckKind<Result> {
@@ -43,12 +40,12 @@ export function isNewFailure<Result>(
   return kind.failureOf(result) !== undefined && !isAccepted(kind, list, result);
 }
 
-export function compareResults<Result extends NamedResult>(
+export function compareResults<Result extends CheckResult>(
   kind: CheckKind<Result>,
   list: ExpectedFailures,
   results: readonly Result[],
 ): Omit<Comparison, 'exitCode'> {
-  const passed = new Set(results.filter(({ outcome }) => outcome === 'passed').map(({ name }) => name));
+  const passed = new Set(results.filter((result) => labelOf(result) === 'passed').map(({ name }) => name));
   const failures = results.flatMap((result) => kind.failureOf(result) ?? []);
   return compareFailures(list, failures, (entry) => {
     const names = kind.checksOf(entry);

@@ -13,7 +13,7 @@ import { withFindings, withScreen } from '../findings.ts';
 import { outcomeOf, skippedChecks, type Finding, type StageCheck, type StageResult } from '../result.ts';
 import { featureSkip, withNode, type StageContext } from '../stage.ts';
 import type { Testbed } from '../testbed/testbed.ts';
-import { compareResults, isAccepted, type CheckKind, type NamedResult } from './check-kind.ts';
+import { compareResults, isAccepted, type CheckKind } from './check-kind.ts';
 import { bySection, labelled, type ReportedCheck } from './reported-check.ts';
 
 export interface RanChecks<Result> {
@@ -40,7 +40,7 @@ export interface ConcludedChecks extends Omit<StageResult, 'evidence'> {
 }
 
 /** @param report the path of the page */
-export function concludeChecks<Result extends NamedResult>(
+export function concludeChecks<Result extends CheckResult>(
   node: Pick<Testbed['node'], 'spec' | 'program'>,
   { expected }: Pick<StageContext, 'expected'>,
   {
@@ -55,12 +55,15 @@ export function concludeChecks<Result extends NamedResult>(
   report?: string,
 ): ConcludedChecks {
   const { noun } = kind;
+  const hasFailure = results.some(({ outcome }) => outcome === 'failed');
   const reported = results.map((result): ReportedCheck => {
     const check = describe(result);
     if (check.outcome === 'failed') return { ...check, isExpected: isAccepted(kind, expected, result) };
-    return check.outcome === 'skipped' && lacksFeature(check)
-      ? { ...check, ...featureSkip(node, check) }
-      : check;
+    if (check.outcome !== 'skipped') return check;
+    // The node has kept this check from running, and no failure decides the verdict instead.
+    if (check.cause === 'earlier-failure' && !hasFailure)
+      return { ...check, outcome: 'inconclusive', cause: 'node' };
+    return lacksFeature(check) ? { ...check, ...featureSkip(node, check) } : check;
   });
   const comparison = expected && {
     ...compareResults(kind, expected, results),

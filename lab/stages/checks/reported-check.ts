@@ -19,8 +19,6 @@ export type ReportedCheck = CheckResult & {
   /** Where that is required. */
   readonly source: string;
   readonly section: Section;
-  /** What the node did, if a correct node could do that too. The check has then passed, unless more is required. */
-  readonly advice?: string;
   /** Explains a check that failed or was inconclusive, without regard to the other checks. */
   readonly screen?: FailureScreen | undefined;
   /** Set if the check has evidence that the page can show step by step. */
@@ -63,7 +61,7 @@ export const checkLabels = ['failed', 'inconclusive', 'advice', 'expected', 'ski
 
 export type CheckLabel = (typeof checkLabels)[number];
 
-export function labelOf(check: ReportedCheck): CheckLabel {
+export function labelOf(check: CheckResult): CheckLabel {
   if (check.advice !== undefined) return 'advice';
   return check.outcome === 'failed' && check.isExpected === true ? 'expected' : check.outcome;
 }

@@ -1,24 +1,29 @@
 /** The runner on fixtures without nodes. A check's name lists its outcome in each batch. */
 import { expect, test } from '@jest/globals';
-import type { CheckKind, Named, NamedResult } from './check-kind.ts';
+import { concludeCheck, failedCheck, type CheckResult } from '../../check/check-result.ts';
+import type { CheckKind, Named } from './check-kind.ts';
 import { runChecks, type Batch, type Fixture, type RunOptions } from './run-checks.ts';
 
-const kind: CheckKind<NamedResult> = {
+const kind: CheckKind<CheckResult> = {
   noun: 'check',
   failureOf: ({ name, outcome }) => (outcome === 'failed' ? { api: name, seen: '' } : undefined),
   checksOf: () => [],
 };
-const outcomes = { p: 'passed', f: 'failed', '?': 'inconclusive' } as const;
+
+function resultOf(name: string, batch: number): CheckResult {
+  if (name[batch] === '?') return { name, outcome: 'inconclusive', cause: 'node', reason: '' };
+  return name[batch] === 'f' ? failedCheck(name, 'safety', '') : concludeCheck(name, { runs: 1 });
+}
 
 /** Runs two batches. The first leaves its inconclusive results to the second. Returns what ran, and the results. */
 async function run(
   names: readonly string[],
-  traits: Pick<Batch<Named, NamedResult>, 'isSequence' | 'runsToEnd'> = {},
-  options: RunOptions<NamedResult> = {},
+  traits: Pick<Batch<Named, CheckResult>, 'isSequence' | 'runsToEnd'> = {},
+  options: RunOptions<CheckResult> = {},
 ) {
   const checks = names.map((name) => ({ name }));
   const ran: string[][] = [];
-  const fixture: Fixture<Named, NamedResult> = function* (open) {
+  const fixture: Fixture<Named, CheckResult> = function* (open) {
     for (const at of [0, 1]) {
       const own: string[] = [];
       ran.push(own);
@@ -27,7 +32,7 @@ async function run(
         checks: traits.isSequence ? checks : open().map(({ check }) => check),
         run({ name }) {
           own.push(name);
-          return Promise.resolve({ name, outcome: outcomes[name[at] as keyof typeof outcomes] });
+          return Promise.resolve(resultOf(name, at));
         },
         isProvisional: ({ outcome }) => at === 0 && outcome === 'inconclusive',
       };
@@ -74,7 +79,7 @@ test('an error aborts the other lanes, and the fixture is released after they ha
   const events: string[] = [];
   const error = new Error('no port is free');
   const checks = [{ name: 'waits' }, { name: 'throws' }, { name: 'never starts' }];
-  const fixture: Fixture<Named, NamedResult> = function* (_, signal) {
+  const fixture: Fixture<Named, CheckResult> = function* (_, signal) {
     try {
       yield {
         checks,

@@ -2,9 +2,10 @@
  * Runs named checks: API checks, test cases and reproducers, in real and in virtual time. The kinds differ only in
  * their fixture, which has the nodes and runs one check on them.
  */
+import type { CheckResult } from '../../check/check-result.ts';
 import { countOf } from '../../support/count-of.ts';
 import type { StageContext } from '../stage.ts';
-import { isNewFailure, type CheckKind, type Named, type NamedResult } from './check-kind.ts';
+import { isNewFailure, type CheckKind, type Named } from './check-kind.ts';
 
 /** Checks that run on the same nodes, under the same conditions. */
 export interface Batch<Check, Result> {
@@ -53,7 +54,7 @@ export interface RunOptions<Result> extends Pick<StageContext, 'expected' | 'sto
 }
 
 /** Resolves with the final results, in the order of `checks`. A run that is aborted or stops at a failure has fewer. */
-export async function runChecks<Check extends Named, Result extends NamedResult>(
+export async function runChecks<Check extends Named, Result extends CheckResult>(
   kind: CheckKind<NoInfer<Result>>,
   checks: readonly Check[],
   fixture: Fixture<Check, Result>,

@@ -116,7 +116,7 @@ function asCheckpoint(result: SelectionResult): CheckpointResult {
   if (screen === undefined) return result;
   const hasCrashed = isCrash(result);
   if ((evidence.run ?? evidence.search) !== undefined) return { ...result, screen, hasCrashed };
-  const advice = evidence.cases?.evidence.results.find((each) => each.outcome === 'advice');
+  const advice = evidence.cases?.evidence.results.find((each) => each.advice !== undefined);
   const lacksBehaviour = screen.verdict === 'unfinished' && advice !== undefined;
   return {
     ...result,

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from '@jest/globals';
 import { selectCases } from '../../conformance/cases/all-cases.ts';
-import { preconditionNotMet, type CaseResult } from '../../conformance/fixture/case-result.ts';
+import { inconclusiveCase, withRecord, type CaseResult } from '../../conformance/fixture/case-result.ts';
 import { barriersOn, describeInBrowser, launchBrowser } from '../../results/report/testdata/browser.ts';
 import { runCasesInVirtualTime } from '../../sim/conformance.ts';
 import { mutantNamed } from '../../support/mutants.ts';
@@ -14,14 +14,15 @@ import { casesPage } from '../../conformance/testdata/concluded.ts';
 
 const excerpt = [41, 42, 43].map((line) => ({ line, text: `statement ${line}` }));
 const location = { file: 'raft.py', line: 42, action: 'n1 granted its vote', excerpt };
-const stuck = preconditionNotMet('n1 leads', 'no');
 
 describeInBrowser('the report of a test case', () => {
   test('shows messages, states and the source line, moves one view at a time, and links to the step', async () => {
     const cases = [...selectCases('one-vote'), ...selectCases('late-append-deletes-nothing')];
     const ran = await runCasesInVirtualTime({ seed: 1, mutant: mutantNamed('votes-twice'), cases });
     const results = ran.map((result): CaseResult =>
-      result.outcome === 'failed' ? { ...result, location } : { ...result, ...stuck },
+      result.outcome === 'failed'
+        ? { ...result, location }
+        : withRecord(inconclusiveCase(result.testCase, 'n1 leads', 'no'), result),
     );
     await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-viewer-'));
     const report = join(folder.path, 'rules.html');

@@ -25,10 +25,8 @@ export async function stepLinks(
 ): Promise<(result: CaseResult) => ViewerLink | undefined> {
   const unmet = results.filter(isUnmetCase);
   const steps = unmet.length === 0 ? [] : await readSteps();
-  const stepOf = (result: CaseResult): TutorialStep | undefined => {
-    const rule = isUnmetCase(result) ? result.provenRule : undefined;
-    return teachingStep(steps, { name: result.name, rule });
-  };
+  const stepOf = ({ name, provenRule: rule }: CaseResult): TutorialStep | undefined =>
+    teachingStep(steps, { name, rule });
   for (const step of new Set(unmet.map(stepOf)))
     if (step !== undefined) await replaceFile(join(folder, fileOf(step)), await stepPage(step));
   return (result) => {

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { caseViewerPage } from '../../../conformance/report/case-viewer.ts';
-import { isUnmetCase, type CaseResult } from '../../../conformance/fixture/case-result.ts';
+import type { CaseResult } from '../../../conformance/fixture/case-result.ts';
 import type { StageContext } from '../../../stages/stage.ts';
 import { replaceFile } from '../../../support/replace-file.ts';
 import { casesFolder } from './stored-check.ts';
@@ -15,9 +15,7 @@ export async function saveViews(
   { out }: StageContext,
 ): Promise<Map<string, string>> {
   const paths = new Map<string, string>();
-  const unmet = results
-    .filter(isUnmetCase)
-    .filter((result) => result.outcome !== 'advice' || result.isRequired === true);
+  const unmet = results.filter(({ outcome }) => outcome === 'failed' || outcome === 'inconclusive');
   const groups = Map.groupBy(unmet, (result) =>
     result.outcome === 'inconclusive' && result.ms === 0 ? result.seen : result,
   );

@@ -1,6 +1,6 @@
 /** Converts the result of the stage `api` into the outcome of a grading job. */
 import { failureOf } from '../../../conformance/api/failure.ts';
-import { renderResult, storedOutcome } from '../../../conformance/api/journal-text.ts';
+import { renderResult } from '../../../conformance/api/journal-text.ts';
 import type { ApiResult } from '../../../conformance/api/api-result.ts';
 import type { ApiEvidence } from '../../../conformance/api/examination.ts';
 import type { StageResult } from '../../../stages/result.ts';
@@ -13,8 +13,8 @@ import { inconclusiveOutcome, outputLines, type JobCheck, type JobOutcome } from
 export function contractOutcome({ checks, evidence }: StageResult<ApiEvidence>): JobOutcome {
   const { results, features } = evidence;
   const unmapped = results
-    .filter((result) => result.outcome === 'skipped')
-    .find(({ cause }) => cause === 'unmapped');
+    .filter((result) => result.outcome === 'inconclusive')
+    .find(({ isUnmapped }) => isUnmapped === true);
   if (unmapped !== undefined) {
     const finding = { property: unmapped.name, summary: describeSkip(unmapped), details: [] };
     return {
@@ -40,16 +40,19 @@ export function contractOutcome({ checks, evidence }: StageResult<ApiEvidence>):
 
 function resultOf(result: ApiResult): JobCheck {
   const { name: check, says, link } = result;
-  return {
-    check,
-    says,
-    section: link.slice(link.indexOf('#') + 1),
-    ...storedOutcome(result),
-    ...(result.outcome === 'skipped' && result.cause === 'machine'
-      ? { skipped: { reason: result.reason, remedy: result.remedy } }
-      : {}),
-    ...(result.outcome === 'passed' ? { examined: result.examined } : {}),
-    text: renderResult(result),
-    ...(result.outcome === 'failed' ? { failure: failureOf(result) } : {}),
-  };
+  const about = { check, says, section: link.slice(link.indexOf('#') + 1), text: renderResult(result) };
+  switch (result.outcome) {
+    case 'passed':
+      return { ...about, outcome: 'pass', examined: result.examined };
+    case 'failed':
+      return { ...about, outcome: 'fail', failure: failureOf(result) };
+    case 'inconclusive':
+      return { ...about, outcome: 'not-tried', cause: 'lab' };
+    case 'skipped': {
+      const { cause, reason, remedy } = result;
+      return cause === 'machine'
+        ? { ...about, outcome: 'not-tried', cause: 'impossible', skipped: { reason, remedy } }
+        : { ...about, outcome: 'not-tried', cause };
+    }
+  }
 }

@@ -1,4 +1,5 @@
 /** Encodes the result of a test case in the format of the journal. */
+import type { CheckResult } from '../../../check/check-result.ts';
 import { realNode } from '../../../conformance/harness/settings.ts';
 import type { TestCase } from '../../../conformance/harness/test-case.ts';
 import { outputFile } from '../../../conformance/report/case-output.ts';
@@ -7,11 +8,10 @@ import { renderTranscript } from '../../../conformance/report/transcript-lines.t
 import { NodeNotTestable } from '../../../conformance/fixture/node-not-testable.ts';
 import { failureOfCase } from '../../../conformance/fixture/severity.ts';
 import {
-  failureHeadline,
+  isDeviation,
   isWaivable,
-  skippedOutcome,
+  skippedCase,
   type CaseFailure,
-  type PassedOrSkipped,
   type CaseResult,
 } from '../../../conformance/fixture/case-result.ts';
 import type { BuiltNode } from '../../../hosts/choose-cluster.ts';
@@ -35,26 +35,25 @@ export function notRun(
     return notTried(
       testCase,
       causeOf(obstacle.wasOverloaded, node),
-      [obstacle.message, ...renderTranscript(obstacle.transcript)].join('\n'),
+      [obstacle.message, ...renderTranscript(obstacle.evidence)].join('\n'),
     );
-  return withoutViolation(testCase, skippedOutcome('unmapped', obstacle));
+  return withoutViolation(testCase, skippedCase(testCase, 'unmapped', obstacle));
 }
 
 export function storedCheck(result: CaseResult, node: TestedNode): JobCheck {
-  const { testCase, outcome } = result;
-  switch (outcome) {
+  const { testCase } = result;
+  if (isDeviation(result) && result.advice !== undefined) {
+    if (result.outcome === 'passed')
+      return withoutViolation(testCase, result.ownResult ?? result, result.seen);
+    return {
+      ...notTried(testCase, 'earlier-failure', `${testCase.says} ${result.advice}`),
+      ...(isWaivable(result) && { isWaivable: true }),
+    };
+  }
+  switch (result.outcome) {
     case 'passed':
     case 'skipped':
       return withoutViolation(testCase, result);
-    case 'advice':
-      if (result.isRequired === true)
-        return {
-          ...notTried(testCase, 'earlier-failure', `${testCase.says} ${failureHeadline(result)}`),
-          ...(isWaivable(result) && { isWaivable: true }),
-        };
-      return result.ownResult === undefined
-        ? { ...aboutOf(testCase), outcome: 'pass', text: result.seen, examined: { hints: 1 } }
-        : withoutViolation(testCase, result.ownResult, result.seen);
     case 'failed': {
       const { rule, ownResult } = result;
       const evidence = evidenceOf(result);
@@ -69,7 +68,7 @@ export function storedCheck(result: CaseResult, node: TestedNode): JobCheck {
 }
 
 function evidenceOf(result: CaseFailure): Pick<JobCheck, 'seen' | 'diagnosis' | 'text' | 'output'> {
-  const { testCase, rule, expected, seen, transcript, isCrash, isTimeout, location, output } = result;
+  const { testCase, rule, expected, seen, evidence, isCrash, isTimeout, location, output } = result;
   const { severity, consequence } = failureOfCase(
     result,
     result.isCourseCode === true ? 'course' : 'general',
@@ -87,12 +86,16 @@ function evidenceOf(result: CaseFailure): Pick<JobCheck, 'seen' | 'diagnosis' | 
       ...(isCrash && { symptom: 'crash' }),
       ...storedLocation(location),
     },
-    text: [titleOf(result), ...renderTranscript(transcript)].join('\n'),
+    text: [titleOf(result), ...renderTranscript(evidence[0])].join('\n'),
     output: output === undefined ? [] : outputLines(exception, outputFile(casesFolder, testCase.name)),
   };
 }
 
-function withoutViolation(testCase: TestCase, result: PassedOrSkipped, text = ''): JobCheck {
+function withoutViolation(
+  testCase: TestCase,
+  result: CheckResult<'passed' | 'skipped'>,
+  text = '',
+): JobCheck {
   if (result.outcome === 'passed')
     return { ...aboutOf(testCase), outcome: 'pass', text, examined: result.examined };
   const { reason, remedy, cause } = result;

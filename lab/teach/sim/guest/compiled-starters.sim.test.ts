@@ -7,6 +7,7 @@ import { basename, join, relative } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { searchPlan } from '../../../formats/plan/generate/plan-shape.ts';
 import { fieldsAfter } from '../../../formats/recording/fields.ts';
+import { labelOf } from '../../../stages/checks/reported-check.ts';
 import { labRoot } from '../../../support/lab-root.ts';
 import { readSteps } from '../../tutorial/steps.ts';
 import { buildGuest, edited, writeSolution } from '../../tutorial/testing/solution.ts';
@@ -158,7 +159,7 @@ async function outcomesOf(program: GuestProgram, names: readonly string[]): Prom
   const cases = (await readSteps()).flatMap((step) => step.cases).filter(({ name }) => names.includes(name));
   const run = programCases(program, new AbortController().signal);
   const results = await runChecks(caseKind, cases, () => [{ checks: cases, run }]);
-  return results.map(({ outcome }) => outcome);
+  return results.map(labelOf);
 }
 
 /** The repetition is recorded. Returns the fields of the first leader. */

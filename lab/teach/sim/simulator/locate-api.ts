@@ -1,7 +1,7 @@
 /** Runs API checks on a guest, and finds the source line at which a failure shows. */
 import type { ApiCheck } from '../../../conformance/api/check.ts';
 import { nodesElectLeader } from '../../../conformance/api/checks/start.ts';
-import type { FailedCheck } from '../../../conformance/api/api-result.ts';
+import type { ApiFailure } from '../../../conformance/api/api-result.ts';
 import type { SourceLocation } from '../../../formats/source-location.ts';
 import type { GuestProgram } from '../guest/guest.ts';
 import type { SourceTrace } from '../../../formats/recording/program-run.ts';
@@ -31,7 +31,7 @@ export async function examineAndLocate(
 }
 
 function byNames(
-  { name, exchanges }: FailedCheck,
+  { name, evidence: [{ exchanges }] }: ApiFailure,
   trace: SourceTrace,
   sources: Sources,
 ): SourceLocation | undefined {

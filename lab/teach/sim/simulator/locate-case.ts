@@ -1,11 +1,7 @@
 /** Finds the source line at which the failure of a conformance test case shows. */
 import type { RaftRuleName } from '../../../check/rules/rules.ts';
 import { realNode } from '../../../conformance/harness/settings.ts';
-import {
-  isDeviation,
-  type DeviationResult,
-  type UnmetResult,
-} from '../../../conformance/fixture/case-result.ts';
+import { isDeviation, type CaseResult, type Deviation } from '../../../conformance/fixture/case-result.ts';
 import type { Call } from '../../../formats/history/rpc.ts';
 import type { SourceLocation } from '../../../formats/source-location.ts';
 import type { SourceMap } from '../../../formats/recording/source-map.ts';
@@ -46,7 +42,7 @@ import { resetsTimer } from '../../../explain/marks/timer-resets.ts';
 /** Returns undefined if no statement shows the failure, as for a node that does nothing. */
 export function locateCaseFailure(
   program: Pick<SourceMap, 'sources'>,
-  result: UnmetResult,
+  result: CaseResult,
   trace: SourceTrace,
 ): SourceLocation | undefined {
   const sources = sourcesOf(program.sources ?? []);
@@ -55,7 +51,7 @@ export function locateCaseFailure(
 }
 
 function violation(
-  { rule, isCrash, isTimeout }: DeviationResult,
+  { rule, isCrash, isTimeout }: CaseResult & Deviation,
   trace: SourceTrace,
   sources: Sources,
 ): SourceAction[] {

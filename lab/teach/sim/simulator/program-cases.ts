@@ -1,6 +1,7 @@
 /** Runs conformance test cases against course code or a guest in virtual time. */
 import { realNode } from '../../../conformance/harness/settings.ts';
 import type { TestCase } from '../../../conformance/harness/test-case.ts';
+import { noTranscript } from '../../../conformance/harness/transcript-line.ts';
 import { NodeNotTestable } from '../../../conformance/fixture/node-not-testable.ts';
 import {
   unprobedProfile,
@@ -8,7 +9,7 @@ import {
   type UnfinishedNode,
 } from '../../../conformance/fixture/node-profiles.ts';
 import { withShortStall } from '../../../conformance/fixture/short-stall.ts';
-import { isUnmetCase, type CaseResult, type UnmetResult } from '../../../conformance/fixture/case-result.ts';
+import { isUnmetCase, withTranscript, type CaseResult } from '../../../conformance/fixture/case-result.ts';
 import { needsSnapshot, resultIfNotRunnable } from '../../../conformance/fixture/case-fixture.ts';
 import type { RunSimulatedCase } from '../../../conformance/stages/case-simulator.ts';
 import { isGuest } from '../guest/guest.ts';
@@ -73,17 +74,11 @@ export function programCases(
     if (result === undefined || byNames === undefined) return result;
     if (result.outcome !== 'inconclusive' || isGuest(program)) {
       if (!isShown(result, unfinished)) return result;
-      if (result.outcome === 'inconclusive' && result.isBlockedByProbe === true)
-        return {
-          ...result,
-          transcript: [],
-          ...locateCase(
-            program,
-            { ...result, transcript: [] },
-            await probeTrace(profile.commands.obstacle === undefined),
-            byNames,
-          ),
-        };
+      if (result.outcome === 'inconclusive' && result.isBlockedByProbe === true) {
+        const blocked = withTranscript(result, noTranscript);
+        const trace = await probeTrace(profile.commands.obstacle === undefined);
+        return { ...blocked, ...locateCase(program, blocked, trace, byNames) };
+      }
       if (isRunnable)
         return located(
           program,
@@ -108,11 +103,12 @@ export function programCases(
     { commands }: ProbedProfile,
     run: RunCase,
   ): Promise<CaseResult | undefined> {
-    const { testCase, transcript } = result;
+    const { testCase } = result;
+    const [{ transcript }] = result.evidence;
     // A limit leaves no transcript. A correct node may hold its lock while its disk is stalled.
     if (transcript.length === 0 || testCase.failsDisk === true) return undefined;
     if (needsSnapshot(testCase) && commands.whyNoSnapshot !== undefined)
-      return failIfHung(program, { ...result, transcript: [] }, await probeTrace(true));
+      return failIfHung(program, withTranscript(result, noTranscript), await probeTrace(true));
     const { trace } = await traceOf(prolonged(testCase), run);
     return trace && failIfHung(program, result, trace);
   }
@@ -125,12 +121,13 @@ export function programCases(
 }
 
 /** For a test case that has not run, because the probe failed. */
-function withProbeEvidence(result: UnmetResult, { failure }: ProbedProfile): UnmetResult {
-  const { transcript, output } = failure ?? result;
-  return { ...result, transcript, output, ms: transcript.at(-1)?.atMs ?? 0 };
+function withProbeEvidence(result: CaseResult, { failure }: ProbedProfile): CaseResult {
+  if (failure === undefined) return result;
+  const { evidence, output } = failure;
+  return { ...withTranscript(result, evidence), output, ms: evidence.transcript.at(-1)?.atMs ?? 0 };
 }
 
 /** A checkpoint requires what is otherwise only advice, and also stops at a test case that gets stuck. */
-function isShown(result: CaseResult, unfinished: UnfinishedNode | undefined): result is UnmetResult {
+function isShown(result: CaseResult, unfinished: UnfinishedNode | undefined): boolean {
   return unfinished === undefined ? result.outcome === 'failed' : isUnmetCase(result);
 }

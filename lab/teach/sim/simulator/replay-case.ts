@@ -5,7 +5,8 @@ import { realNode } from '../../../conformance/harness/settings.ts';
 import type { TestCase } from '../../../conformance/harness/test-case.ts';
 import { NodeNotTestable } from '../../../conformance/fixture/node-not-testable.ts';
 import { endedInStall } from '../../../conformance/fixture/short-stall.ts';
-import { isDeviation, type CaseResult, type UnmetResult } from '../../../conformance/fixture/case-result.ts';
+import { isDeviation, type CaseResult } from '../../../conformance/fixture/case-result.ts';
+import { labelOf } from '../../../stages/checks/reported-check.ts';
 import { isGuest } from '../guest/guest.ts';
 import type { SourceTrace } from '../../../formats/recording/program-run.ts';
 import { locate, type Located } from '../../../explain/marks/locate.ts';
@@ -19,9 +20,9 @@ const emptyTrace: SourceTrace = { events: [], steps: [], applied: [], crashes: [
 
 export type Locate = (
   program: SimulatedProgram,
-  failure: UnmetResult,
+  failure: CaseResult,
   trace: SourceTrace,
-) => UnmetResult['location'];
+) => CaseResult['location'];
 
 export async function traceOfProbe(options: AloneOptions, withSnapshot: boolean): Promise<SourceTrace> {
   const traced: SimCluster[] = [];
@@ -37,15 +38,15 @@ export async function traceOfProbe(options: AloneOptions, withSnapshot: boolean)
 /** Repeats a failed test case with stacks. Course code may then end otherwise, because recording counts as work. */
 export async function located(
   program: SimulatedProgram,
-  failure: UnmetResult,
+  failure: CaseResult,
   testCase: TestCase,
   run: RunCase,
   byNames: Locate,
-): Promise<UnmetResult> {
+): Promise<CaseResult> {
   const { result, trace } = await traceOf(testCase, run);
   if (result === undefined) return failure;
   const isSame = (again: CaseResult = failure): boolean =>
-    again.outcome === failure.outcome && again.ms === failure.ms;
+    labelOf(again) === labelOf(failure) && again.ms === failure.ms;
   if ((isSame(result) || endedInStall(result)) && trace !== undefined)
     return { ...failure, ...locateCase(program, failure, trace, byNames) };
   if (!isGuest(program)) return failure;
@@ -56,12 +57,13 @@ export async function located(
 
 export function locateCase(
   program: SimulatedProgram,
-  failure: UnmetResult,
+  failure: CaseResult,
   trace: SourceTrace,
   byNames: Locate,
 ): Located {
-  const witness = failure.transcript.find(({ isWitness }) => isWitness === true);
-  const atNs = witness === undefined ? undefined : witness.atMs * nsPerMs;
+  const [{ transcript, witness }] = failure.evidence;
+  const atMs = witness === undefined ? undefined : transcript[witness]?.atMs;
+  const atNs = atMs === undefined ? undefined : atMs * nsPerMs;
   const rule = suspectedRule(failure);
   return locate(
     program,
@@ -72,11 +74,10 @@ export function locateCase(
 }
 
 /** Chooses where the marks look. Without a proven rule, a conflicting append is likelier than the test case's subject. */
-function suspectedRule(failure: UnmetResult): RaftRuleName | undefined {
-  if (!isDeviation(failure)) return failure.requiredBy;
-  const followsConflict = failure.transcript.some(
-    ({ isKey, isOverwrite }) => isKey === true && isOverwrite === true,
-  );
+function suspectedRule(failure: CaseResult): RaftRuleName | undefined {
+  if (!isDeviation(failure)) return failure.outcome === 'inconclusive' ? failure.requiredBy : undefined;
+  const [{ transcript, events }] = failure.evidence;
+  const followsConflict = events.some((at) => transcript[at]?.isOverwrite === true);
   return failure.provenRule === undefined && failure.isTimeout !== true && followsConflict
     ? 'log-matching'
     : failure.rule;
@@ -100,7 +101,8 @@ export async function traceOf(
   // A node that does not start makes no attempt.
   if (!(cluster instanceof SimCluster))
     return { result, trace: { ...emptyTrace, events: traced.at(-1)?.observed.events ?? [] } };
-  const { ms, transcript } = result;
+  const { ms } = result;
+  const [{ transcript }] = result.evidence;
   const until =
     (endMs: number) =>
     ({ atNs }: { readonly atNs: number }): boolean =>
@@ -109,7 +111,7 @@ export async function traceOf(
   const inAttempt = until(ms + 1);
   // The transcript ends with the violation.
   const isEvidence =
-    'isTimeout' in result || endedInStall(result) ? inAttempt : until(transcript.at(-1)?.atMs ?? ms);
+    result.isTimeout === true || endedInStall(result) ? inAttempt : until(transcript.at(-1)?.atMs ?? ms);
   const trace = {
     events: events
       .filter(crashes.some(inAttempt) ? inAttempt : isEvidence)

@@ -61,7 +61,7 @@ function progressOf({ time, judge }: Harness): Progress | undefined {
   const messages = lastExchanges(judge.transcript.lines);
   return {
     progress: time.awaited === undefined ? undefined : `while it waited for "${time.awaited}"`,
-    steps: transcriptSteps(messages.map((message) => ({ ...message, isKey: true }))),
+    steps: transcriptSteps({ transcript: messages, events: [...messages.keys()] }),
   };
 }
 

@@ -1,10 +1,10 @@
 /** The results of test cases that course code could not finish, because it hung or exceeded a limit. */
-import { failedCheck } from '../../../check/check-result.ts';
 import { realNode } from '../../../conformance/harness/settings.ts';
 import type { TestCase } from '../../../conformance/harness/test-case.ts';
 import {
-  preconditionNotMet,
-  resultWithoutRun,
+  failedCase,
+  inconclusiveCase,
+  withRecord,
   type CaseResult,
 } from '../../../conformance/fixture/case-result.ts';
 import { isGuest } from '../guest/guest.ts';
@@ -23,16 +23,16 @@ export function beyondLimit(
   testCase: TestCase,
   { message, at }: Pick<ExceededLimit, 'message' | 'at'>,
 ): CaseResult {
-  return resultWithoutRun(testCase, {
-    ...preconditionNotMet("n1 stays within the simulator's limits", message),
+  return {
+    ...inconclusiveCase(testCase, "n1 stays within the simulator's limits", message),
     location: at && locationOf({ atNs: 0, at, did: 'was busy here' }, realNode, sourcesOf(sources)),
-  });
+  };
 }
 
 /** Returns the result as a failure if the trace shows that the node hung. */
 export function failIfHung(
   program: SimulatedProgram,
-  { name, testCase, ms, transcript, output }: CaseResult,
+  result: CaseResult,
   trace: SourceTrace,
 ): CaseResult | undefined {
   const sources = sourcesOf(program.sources ?? []);
@@ -41,14 +41,18 @@ export function failIfHung(
     ...lastingDeadlocks(program, trace),
   ];
   if (action === undefined) return undefined;
-  return {
-    ...failedCheck(name, 'liveness', `at ${nameOf(action.at)} n1 ${action.did}`),
-    ...{ testCase, ms, transcript, output },
+  const { testCase } = result;
+  const failure = failedCase(testCase, {
+    concern: 'liveness',
     rule: testCase.rule,
     expected: 'n1 to keep responding',
+    seen: `at ${nameOf(action.at)} n1 ${action.did}`,
     isTimeout: true,
     isTimingIndependent: true,
     stepsRun: 1,
+  });
+  return {
+    ...withRecord(failure, result),
     ...locate(program, trace, { node: realNode }, () => locationOf(action, realNode, sources)),
   };
 }

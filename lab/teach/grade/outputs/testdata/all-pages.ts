@@ -2,7 +2,7 @@
 import type { Run } from '../../../../check/facts/facts.ts';
 import { judge } from '../../../../check/verdict.ts';
 import { selectCases } from '../../../../conformance/cases/all-cases.ts';
-import type { CaseResult } from '../../../../conformance/fixture/case-result.ts';
+import { failedCase, withTranscript } from '../../../../conformance/fixture/case-result.ts';
 import { renderHtml } from '../../../../results/report/html.ts';
 import { renderResults } from '../../../../results/report/results.ts';
 import type { RunInfo } from '../../../../results/report/run-info.ts';
@@ -70,21 +70,21 @@ function runPages(text: string): Pages {
 }
 
 function conformancePages(text: string): Pages {
+  const deviation = {
+    concern: 'safety',
+    rule: 'one-vote-a-term',
+    expected: text,
+    seen: text,
+    isTimingIndependent: true,
+    stepsRun: 1,
+  } as const;
   const results = selectCases('one-vote').flatMap((testCase) =>
-    ['new', 'expected'].map((name): CaseResult => ({
-      name: name + text,
-      testCase: { ...testCase, name: name + text, says: text },
-      outcome: 'failed',
-      concern: 'safety',
-      evidence: [],
-      rule: 'one-vote-a-term',
-      expected: text,
-      seen: text,
-      isTimingIndependent: true,
-      stepsRun: 1,
-      ms: 1,
-      transcript: [{ kind: 'request', topic: 'election', from: text, to: 'n1', says: text, atMs: 1 }],
-    })),
+    ['new', 'expected'].map((name) =>
+      withTranscript(failedCase({ ...testCase, name: name + text, says: text }, deviation), {
+        transcript: [{ kind: 'request', topic: 'election', from: text, to: 'n1', says: text, atMs: 1 }],
+        events: [],
+      }),
+    ),
   );
   const expected = { file: text, entries: [{ case: `expected${text}`, reason: text }] };
   return {

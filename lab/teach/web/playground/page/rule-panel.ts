@@ -33,11 +33,13 @@ export function rulePanel({ testResult, translate, handlers }: ViewContext): Ren
 }
 
 function resultSection(result: CaseResult, translate: Translate): Rendered {
-  const { outcome, transcript } = result;
-  return html`<p role="status" class=${outcome === 'passed' ? 'pass' : outcome === 'failed' ? 'fail' : ''}>
-      <b>${translate(outcome)}</b>
+  const { outcome, advice } = result;
+  const [cited] = result.evidence;
+  const label = advice === undefined ? outcome : 'advice';
+  return html`<p role="status" class=${label === 'passed' ? 'pass' : label === 'failed' ? 'fail' : ''}>
+      <b>${translate(label)}</b>
       ${isDeviation(result) ? html`<span lang="en">${result.seen}; expected ${result.expected}</span>` : nothing}
     </p>
-    <div lang="en">${unsafeHTML(caseDiagram(mergedLines(transcript)).text)}</div>
-    <pre lang="en">${renderTranscript(transcript).join('\n')}</pre>`;
+    <div lang="en">${unsafeHTML(caseDiagram(mergedLines(cited)).text)}</div>
+    <pre lang="en">${renderTranscript(cited).join('\n')}</pre>`;
 }

@@ -3,7 +3,7 @@ import { raftRules } from '../../../../check/rules/rules.ts';
 import { realNode } from '../../../../conformance/harness/settings.ts';
 import { caseViewerPage } from '../../../../conformance/report/case-viewer.ts';
 import { NodeNotTestable } from '../../../../conformance/fixture/node-not-testable.ts';
-import { isUnmetCase } from '../../../../conformance/fixture/case-result.ts';
+import { isUnmetCase, withTranscript } from '../../../../conformance/fixture/case-result.ts';
 import type { NodeLogs } from '../../../../formats/history/free-form-lines.ts';
 import type { Recording } from '../../../../formats/recording/recording.ts';
 import type { Row } from '../../../../results/report/failure-screen.ts';
@@ -37,12 +37,16 @@ export function reportOf({ api, cases, search }: SelectionEvidence, locale: Loca
 function caseReport({ results, run: { obstacle } }: ConformanceEvidence, locale: Locale): Report | undefined {
   const unmet = results.find(isUnmetCase);
   if (unmet === undefined) return undefined;
-  const { transcript, output = '' } = obstacle instanceof NodeNotTestable ? obstacle : unmet;
+  const shown =
+    obstacle instanceof NodeNotTestable
+      ? { ...withTranscript(unmet, obstacle.evidence), output: obstacle.output }
+      : unmet;
+  const { output = '' } = shown;
   const { provenRule: rule } = unmet;
   return {
     logs: new Map([[realNode, output]]),
     recording: unmet.recording,
-    viewer: () => caseViewerPage({ ...unmet, transcript, output }),
+    viewer: () => caseViewerPage({ ...shown, output }),
     rows: locale === 'zh' && rule !== undefined ? [['translation', raftRules[rule].correct.zh]] : [],
   };
 }
