@@ -1,6 +1,7 @@
 /** Runs one check, and converts its outcome into a result. */
 import { concludeCheck } from '../../check/check-result.ts';
 import { unsupportedDesignIn } from '../../cluster/unsupported-design.ts';
+import { within } from '../../cluster/within.ts';
 import { nothingToFix } from '../../support/check-outcome.ts';
 import { describeCrash } from './describe-crash.ts';
 import type { ApiCheck, ExaminedCounts } from './check.ts';
@@ -161,19 +162,10 @@ function isDecidedBy(wrongData: Exchange | undefined, { records }: ExaminedNodes
  */
 async function withinLimit(nodes: ExaminedNodes, check: ApiCheck): Promise<ExaminedCounts | undefined> {
   const { checkMs } = nodes.limits;
-  const finished = new AbortController();
-  const limit = nodes.cluster.clock.sleep(checkMs, finished.signal).then(
-    () => {
-      throw new SkipError('lab', `${check.name} did not finish within ${checkMs} ms`);
-    },
-    () => undefined,
-  );
-  try {
-    const evidence = await Promise.race([check.run(nodes), limit]);
-    return typeof evidence === 'object' ? evidence : undefined;
-  } finally {
-    finished.abort();
-  }
+  const run = async () => ({ counts: await check.run(nodes) });
+  const ended = await within(nodes.cluster.clock, run(), checkMs);
+  if (ended === undefined) throw new SkipError('lab', `${check.name} did not finish within ${checkMs} ms`);
+  return typeof ended.counts === 'object' ? ended.counts : undefined;
 }
 
 /**

@@ -5,6 +5,7 @@
 import { setMaxListeners } from 'node:events';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { nsPerMs } from '../../check/format.ts';
+import { within } from '../../cluster/within.ts';
 import type { Inaction } from './citations.ts';
 import { HarnessStopped, Inconclusive } from './outcome.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
@@ -217,15 +218,8 @@ export class HarnessTime {
   }
 
   /** Resolves with the value of `promise`, or with undefined after `ms`. */
-  async within<T>(promise: Promise<T>, ms: number): Promise<T | undefined> {
-    const timer = new AbortController();
-    const nothing = (): undefined => undefined;
-    const late = this.#cluster.clock.sleep(ms, timer.signal).then(nothing, nothing);
-    try {
-      return await Promise.race([promise, late]);
-    } finally {
-      timer.abort();
-    }
+  within<T>(promise: Promise<T>, ms: number): Promise<T | undefined> {
+    return within(this.#cluster.clock, promise, ms);
   }
 
   get isOver(): boolean {

@@ -3,6 +3,7 @@
  * leader and sends the node a heartbeat.
  */
 import { isUnmapped } from '../../../adapters/protocols/peer-protocol.ts';
+import { within } from '../../../cluster/within.ts';
 import type { ApiCheck } from '../check.ts';
 import { jsonObjectOf } from '../exchange.ts';
 import { Mismatch, SkipError } from '../mismatch.ts';
@@ -43,9 +44,7 @@ export const rpcCheck: ApiCheck = {
       if (typeof term !== 'number')
         throw new SkipError('earlier-failure', `${first} does not report its term`);
       const pending = peers.call(leader, { type: 'AppendEntries', term: term + termsAhead, ...heartbeat });
-      const responded = new AbortController();
-      const late = cluster.clock.sleep(limits.callMs, responded.signal).then(() => problems.length > 0);
-      return Promise.race([pending, late]).finally(() => responded.abort());
+      return (await within(cluster.clock, pending, limits.callMs)) ?? problems.length > 0;
     });
     const [problem] = problems;
     if (problem !== undefined) throw problem;
