@@ -95,9 +95,11 @@ interface BatchOptions extends ApiOptions {
   readonly meter: LoadMeter;
 }
 
-/** All checks on one real cluster. The batch tells the faults of the machine from those of the nodes. */
+/**
+ * All checks on one real cluster. The batch tells the faults of the machine from those of the nodes. Each check builds
+ * on the earlier ones, so none runs after one that load has spoiled.
+ */
 class ClusterBatch implements Batch<ApiCheck, ApiResult> {
-  readonly isSequence = true;
   readonly checks: readonly ApiCheck[];
   readonly note: string;
   readonly shared: SharedCluster;
@@ -129,7 +131,7 @@ class ClusterBatch implements Batch<ApiCheck, ApiResult> {
   }
 
   async run(check: ApiCheck): Promise<ApiResult | undefined> {
-    if (this.spoiled !== undefined) return overloaded(check, this.spoiled);
+    if (this.spoiled !== undefined) return this.#afterOverload(check, this.spoiled);
     const result = await this.shared.run(check).catch((error: unknown) => rethrow(this.#cluster, error));
     this.#failed.signal.throwIfAborted();
     if (result === undefined) return undefined;
@@ -138,7 +140,16 @@ class ClusterBatch implements Batch<ApiCheck, ApiResult> {
     this.isIntact &&= leavesNodesIntact(result, this.#context);
     if (!this.#isSpoiled(result)) return result;
     this.spoiled = check.name;
-    return this.#options.extension === limitFactorMax ? overloaded(check, check.name) : undefined;
+    return this.#afterOverload(check, check.name);
+  }
+
+  /** Leaves the check to the next cluster, unless this one has the longest limits. */
+  #afterOverload(check: ApiCheck, late: string): ApiResult | undefined {
+    if (this.#options.extension !== limitFactorMax) return undefined;
+    return untriedResult(
+      check,
+      new SkipError('overload', describeOverload(`the API check ${late} ran out of time`)),
+    );
   }
 
   /** A shortage or a late client program explains a missing response, but no wrong one. */
@@ -172,13 +183,6 @@ class ClusterBatch implements Batch<ApiCheck, ApiResult> {
 
 function rethrow({ shortages }: Cluster, error: unknown): never {
   throw shortages?.explain(error) ?? error;
-}
-
-function overloaded(check: ApiCheck, late: string): ApiResult {
-  return untriedResult(
-    check,
-    new SkipError('overload', describeOverload(`the API check ${late} ran out of time`)),
-  );
 }
 
 /** A failure leaves the nodes intact only if it is a wrong response. The user must have accepted it, or no later stage runs. */

@@ -64,19 +64,19 @@ function hostsFixture(
   const unfinished =
     purpose.isCheckpoint === true && testbed.canSkipProbe === true ? { features } : undefined;
   return async function* (open, signal) {
-    const openCases = (): TestCase[] => open().map(({ check }) => check);
-    const checks = openCases().filter((each) => requireHost(testbed, testOf(each, purpose)) === virtual);
+    const checks = open().filter((each) => requireHost(testbed, testOf(each, purpose)) === virtual);
     if (isHost(virtual) && checks.length > 0) {
       const { simulator } = virtual;
-      const run = simulator.openCases({ signal, expected, unfinished });
-      yield {
-        checks,
-        runsToEnd: true,
-        run: isHost(real) && simulator.replacesCluster !== true ? unlessNotStarting(run) : run,
-        isProvisional: (result) => isHost(real) && !isDecided(result, purpose),
+      const simulate = simulator.openCases({ signal, expected, unfinished });
+      const attempt =
+        isHost(real) && simulator.replacesCluster !== true ? unlessNotStarting(simulate) : simulate;
+      const run: RunSimulatedCase = async (testCase) => {
+        const result = await attempt(testCase);
+        return result !== undefined && isHost(real) && !isDecided(result, purpose) ? undefined : result;
       };
+      yield { checks, runsToEnd: true, run };
     }
-    const left = openCases();
+    const left = open();
     if (!isHost(real) || left.length === 0) return;
     for (const each of left) requireHost(testbed, testOf(each, purpose), isHost(virtual) ? [virtual] : []);
     onRealNodes(left);

@@ -15,10 +15,16 @@ function resultOf(name: string, batch: number): CheckResult {
   return name[batch] === 'f' ? failedCheck(name, 'safety', '') : concludeCheck(name, { runs: 1 });
 }
 
-/** Runs two batches. The first leaves its inconclusive results to the second. Returns what ran, and the results. */
+/**
+ * Runs two batches. The first leaves its inconclusive results to the second, which has the open checks, or all if it
+ * `startsOver`. Returns what ran, and the results.
+ */
 async function run(
   names: readonly string[],
-  traits: Pick<Batch<Named, CheckResult>, 'isSequence' | 'runsToEnd'> = {},
+  {
+    startsOver,
+    ...traits
+  }: Pick<Batch<Named, CheckResult>, 'runsToEnd'> & { readonly startsOver?: true } = {},
   options: RunOptions<CheckResult> = {},
 ) {
   const checks = names.map((name) => ({ name }));
@@ -29,12 +35,12 @@ async function run(
       ran.push(own);
       yield {
         ...traits,
-        checks: traits.isSequence ? checks : open().map(({ check }) => check),
+        checks: startsOver ? checks : open(),
         run({ name }) {
           own.push(name);
-          return Promise.resolve(resultOf(name, at));
+          const result = resultOf(name, at);
+          return Promise.resolve(at === 0 && result.outcome === 'inconclusive' ? undefined : result);
         },
-        isProvisional: ({ outcome }) => at === 0 && outcome === 'inconclusive',
       };
     }
   };
@@ -42,7 +48,7 @@ async function run(
   return { ran, results: results.map(({ outcome }) => outcome) };
 }
 
-test('only a provisional result is repeated, and the results keep the order of the checks', async () => {
+test('only a check without a result is repeated, and the results keep the order of the checks', async () => {
   expect(await run(['?p', 'fp', '??'])).toEqual({
     ran: [
       ['?p', 'fp', '??'],
@@ -52,10 +58,10 @@ test('only a provisional result is repeated, and the results keep the order of t
   });
 });
 
-test('a sequence ends at a provisional result and starts over, but a failure stays', async () => {
-  expect(await run(['fp', 'pf', '?p', 'pp'], { isSequence: true })).toEqual({
+test('a batch that starts over replaces every earlier result but a failure', async () => {
+  expect(await run(['fp', 'pf', '?p', 'pp'], { startsOver: true })).toEqual({
     ran: [
-      ['fp', 'pf', '?p'],
+      ['fp', 'pf', '?p', 'pp'],
       ['fp', 'pf', '?p', 'pp'],
     ],
     results: ['failed', 'failed', 'passed', 'passed'],

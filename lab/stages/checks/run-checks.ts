@@ -13,28 +13,17 @@ export interface Batch<Check, Result> {
   readonly checks: readonly Check[];
   /** How many checks run at a time. By default, one. */
   readonly lanes?: number;
-  /** Whether a lane takes its checks from the end of the list. Lanes are counted from 0. */
-  readonly takesLast?: (lane: number, left: readonly Check[]) => boolean;
   /** Set if the checks are so cheap that a failure does not end the batch. */
   readonly runsToEnd?: true;
-  /** Set if each check builds on the earlier ones, so that one without a final result ends the batch. */
-  readonly isSequence?: true;
   /** Precedes the progress: why the checks are repeated. */
   readonly note?: string | undefined;
   /**
-   * Must end soon after the fixture's signal aborts. Resolves with undefined if the check has no result.
+   * Must end soon after the fixture's signal aborts. Resolves with undefined if the check has no final result, for
+   * example because the machine may have spoiled it. The check then stays open for a later batch.
    * @param suspect takes a failure that is yet to be confirmed. If that would end the run, it returns true, and no
    * other check starts before this one has ended.
    */
   run(check: Check, suspect: (failure: Result) => boolean): Promise<Result | undefined>;
-  /** Whether a result is left to a later batch, for example because the machine may have spoiled it. */
-  readonly isProvisional?: (result: Result) => boolean;
-}
-
-/** A check without a final result. */
-export interface OpenCheck<Check, Result> {
-  readonly check: Check;
-  readonly provisional: Result | undefined;
 }
 
 /**
@@ -43,7 +32,7 @@ export interface OpenCheck<Check, Result> {
  * @param signal aborts if the run ends early
  */
 export type Fixture<Check, Result> = (
-  open: () => readonly OpenCheck<Check, Result>[],
+  open: () => readonly Check[],
   signal: AbortSignal,
 ) => AsyncIterable<Batch<Check, Result>> | Iterable<Batch<Check, Result>>;
 
@@ -61,15 +50,11 @@ export async function runChecks<Check extends Named, Result extends CheckResult>
   { signal: caller, expected, stopsAtFailure, onProgress, onResult }: RunOptions<Result> = {},
 ): Promise<Result[]> {
   const final = new Map<Check, Result>();
-  const provisional = new Map<Check, Result>();
   const ended = new AbortController();
   const signal = AbortSignal.any([ended.signal, caller ?? ended.signal]);
   const endsRun = (result: Result): boolean =>
     stopsAtFailure === true && isNewFailure(kind, expected, result);
-  const open = (): OpenCheck<Check, Result>[] =>
-    checks
-      .filter((check) => !final.has(check))
-      .map((check) => ({ check, provisional: provisional.get(check) }));
+  const open = (): Check[] => checks.filter((check) => !final.has(check));
 
   for await (const batch of fixture(open, signal)) {
     await runBatch(batch);
@@ -86,22 +71,17 @@ export async function runChecks<Check extends Named, Result extends CheckResult>
     const showProgress = (now = ''): void =>
       onProgress?.(`${note}${final.size} of ${countOf(checks.length, kind.noun)}${now}`);
 
-    const settle = (check: Check, result: Result | undefined): void => {
-      if (result === undefined || batch.isProvisional?.(result) === true) {
-        if (result !== undefined) provisional.set(check, result);
-        if (batch.isSequence) left.length = 0;
-      } else if (!final.has(check)) {
-        final.set(check, result);
-        onResult?.(result);
-        showProgress();
-        if (endsRun(result) && !batch.runsToEnd) ended.abort();
-      }
+    const settle = (check: Check, result: Result): void => {
+      final.set(check, result);
+      onResult?.(result);
+      showProgress();
+      if (endsRun(result) && !batch.runsToEnd) ended.abort();
     };
 
-    const runLane = async (lane: number): Promise<void> => {
+    const runLane = async (): Promise<void> => {
       for (;;) {
         while (suspicions.size > 0) await Promise.all(suspicions);
-        const check = batch.takesLast?.(lane, left) === true ? left.pop() : left.shift();
+        const check = left.shift();
         if (check === undefined || isOver()) return;
         if (lanes === 1) showProgress(`; now ${check.name}`);
         const confirmed = Promise.withResolvers<undefined>();
@@ -111,7 +91,7 @@ export async function runChecks<Check extends Named, Result extends CheckResult>
         };
         try {
           const result = await batch.run(check, suspect);
-          if (!isOver()) settle(check, result);
+          if (result !== undefined && !isOver() && !final.has(check)) settle(check, result);
         } catch (error) {
           // An aborted check may fail in any way, because its nodes are killed.
           if (isOver()) return;
@@ -124,7 +104,7 @@ export async function runChecks<Check extends Named, Result extends CheckResult>
       }
     };
 
-    const ends = await Promise.allSettled(Array.from({ length: lanes }, (_, lane) => runLane(lane)));
+    const ends = await Promise.allSettled(Array.from({ length: lanes }, runLane));
     for (const end of ends) if (end.status === 'rejected') throw end.reason;
   }
 
