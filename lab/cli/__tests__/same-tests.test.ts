@@ -81,6 +81,7 @@ const stubs = {
   // A student's own Go tests stand in for those of a skeleton, which this class has none of.
   'teach/stages/course-tests-stage.ts': {
     courseTestsStage: () => Promise.resolve({ summary: '', checks: [] }),
+    gradedRuns: {},
   },
   'conformance/stages/probe-disks.ts': { probeDisks: () => Promise.resolve(undefined) },
   'prepare/build-testbed.ts': {

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { nodeSpec, type NodeSpec } from '../../cluster/node-spec.ts';
 import { listTests, type GoTestRunOptions } from '../raftgo/go-test/run-test.ts';
 import { searchSeeds, type FailedSeeds, type Tally } from '../raftgo/go-test/search-seeds.ts';
-import { readTestSuite, whyOptional } from '../raftgo/go-test/test-suite.ts';
+import { testLimits } from '../raftgo/go-test/test-limits.ts';
+import { readTestSuite, whyOptional, type TestSuite } from '../raftgo/go-test/test-suite.ts';
 import { seedMax } from '../../support/seed-max.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { usage } from '../../support/lab-error.ts';
@@ -22,6 +23,7 @@ import {
   type Isolation,
   type ListedProgram,
 } from './course-tests/test-programs.ts';
+import { togetherOrAlone } from './course-tests/together-or-alone.ts';
 import { skippedStage, type StageResult } from '../../stages/result.ts';
 import { saveTests } from '../../stages/save-reproducer.ts';
 import type { StageContext, TestRequest } from '../../stages/stage.ts';
@@ -29,12 +31,14 @@ import type { StageContext, TestRequest } from '../../stages/stage.ts';
 interface Choice extends Pick<GoTestRunOptions, 'env'> {
   /** The folder of a raft.go, or of a later lab. */
   readonly course: string;
+  /** The files that the code reads, if they are not where the folder has them. */
+  readonly data?: TestSuite['data'];
 }
 
 type Context = Partial<Pick<StageContext, 'out'>> &
   Pick<StageContext, 'signal' | 'isThorough' | 'stopsAtFailure' | 'onProgress' | 'logLine' | 'findings'>;
 
-interface CourseTestsOptions extends Pick<GoTestRunOptions, 'stalls' | 'output'> {
+interface CourseTestsOptions extends Pick<GoTestRunOptions, 'stalls' | 'output' | 'limits'> {
   /** As for `go test -run`. By default, all tests run except the optional ones. */
   readonly pattern?: string | undefined;
   readonly firstSeed?: number | undefined;
@@ -49,6 +53,15 @@ interface CourseTestsOptions extends Pick<GoTestRunOptions, 'stalls' | 'output'>
   readonly needsRealTime?: boolean;
 }
 
+/** The runs that decide a grade. The course's tester fails a test after two minutes, so even a service gets no more. */
+export const gradedRuns = {
+  firstSeed: 1,
+  seeds: 1,
+  stalls: false,
+  timeMs: Infinity,
+  limits: testLimits,
+} as const;
+
 /**
  * After `searchMs`, only runs of the first seed begin. After `limitMs`, all runs are stopped. `controlMs` is the time
  * for all control runs; the course allows a test two minutes.
@@ -61,6 +74,8 @@ const budgets = {
 };
 /** In real time, the tests of Raft mostly sleep. Those of a service keep the cores busy. */
 const sleepingTestsPerCore = 3;
+/** How many of a submission's tests run at once in real time. Other submissions share the cores. */
+const isolatedWorkers = { raft: 6, laterLab: 2 };
 
 /** If the signal aborts during the search, the result covers the runs that had ended. */
 export async function courseTestsStage(
@@ -91,15 +106,15 @@ function notRun(cause: 'machine' | 'earlier-failure', skip: Skip): StageResult<C
 }
 
 async function runTests(
-  { course, env }: Choice,
+  { course, env, data }: Choice,
   context: Context,
   options: CourseTestsOptions,
 ): Promise<StageResult<CourseTestsEvidence>> {
   const { signal, isThorough = false, stopsAtFailure = false, onProgress, logLine, findings = [] } = context;
-  const { pattern, firstSeed = 1, stalls = true, timeMs, isolation, output } = options;
-  const suite = await readTestSuite(course, isolation?.top);
+  const { pattern, firstSeed = 1, stalls = true, timeMs, isolation, output, limits } = options;
+  const suite = { ...(await readTestSuite(course, isolation?.top)), ...(data && { data }) };
   onProgress?.('building the tests');
-  await using programs = new TestPrograms(suite, { env, signal }, isolation);
+  await using programs = new TestPrograms(suite, { env, signal, ...(limits && { limits }) }, isolation);
   const program = await (options.needsRealTime === true ? programs.real() : programs.preferred());
   const isReal = program.clock === 'real';
   if (isReal && findings.length > 0)
@@ -117,7 +132,10 @@ async function runTests(
   const usual = suite.isLaterLab ? budgets.laterLab : forRaft;
   const budget = isThorough ? budgets.thorough : usual;
   const perCore = isReal && !suite.isLaterLab ? sleepingTestsPerCore : 1;
-  const workers = isolation === undefined ? (options.workers ?? perCore * availableParallelism()) : 1;
+  const ifIsolated =
+    isReal && programs.allowsParallelRuns ? isolatedWorkers[suite.isLaterLab ? 'laterLab' : 'raft'] : 1;
+  const workers =
+    isolation === undefined ? (options.workers ?? perCore * availableParallelism()) : ifIsolated;
   const seeds = options.seeds ?? (isReal ? 1 : budget.seeds);
   const range = { firstSeed, seeds: Math.min(seeds, seedMax + 1 - firstSeed) };
   const endMs = performance.now() + (timeMs ?? budget.searchMs);
@@ -143,17 +161,28 @@ async function runTests(
   const rank = (problem: FailedSeeds): number =>
     Number(problem.kind === 'safety' && problem.panic === undefined) +
     Number(isCertain(problem, program, stalls));
-  const judged: JudgedProblem[] = [];
-  for (const problem of tally.problems.toSorted((a, b) => rank(b) - rank(a))) {
-    onProgress?.(`confirming the failure of ${problem.test}`);
-    if (output !== undefined && problem.outcome === 'failed' && !isCertain(problem, program, stalls))
-      logLine?.(`Repeating ${problem.test}, to see whether only the lab's timing made it fail …`);
-    const runs = (tally.passes.get(problem.test) ?? 0) + problem.seeds.length;
-    judged.push(
-      await confirmFailure(problem, { programs, program, stalls, runs, workers, signal: controlTime.signal }),
-    );
-    if (stopsAtFailure && judged.at(-1)?.outcome === 'failed') controlTime[Symbol.dispose]();
-  }
+  const ranked = tally.problems.toSorted((a, b) => rank(b) - rank(a));
+  const confirmed = await togetherOrAlone(
+    ranked,
+    isReal && !stopsAtFailure ? workers : 1,
+    async (problem) => {
+      onProgress?.(`confirming the failure of ${problem.test}`);
+      if (output !== undefined && problem.outcome === 'failed' && !isCertain(problem, program, stalls))
+        logLine?.(`Repeating ${problem.test}, to see whether only the lab's timing made it fail …`);
+      const runs = (tally.passes.get(problem.test) ?? 0) + problem.seeds.length;
+      const result = await confirmFailure(problem, {
+        programs,
+        program,
+        stalls,
+        runs,
+        workers,
+        signal: controlTime.signal,
+      });
+      if (stopsAtFailure && result.outcome === 'failed') controlTime[Symbol.dispose]();
+      return result;
+    },
+  );
+  const judged = ranked.flatMap((problem) => confirmed.get(problem) ?? []);
   const spec = nodeSpec({ course, env });
   return concludeTests({
     spec,

@@ -4,8 +4,7 @@ import type { StageGroups } from '../../../stages/run-stages.ts';
 import type { Stage } from '../../../stages/stage.ts';
 import { readCourseFolder } from '../../raftgo/course-folder.ts';
 import { patternOfParts } from '../../raftgo/go-test/skeleton.ts';
-import { courseTestsStage } from '../../stages/course-tests-stage.ts';
-import { gradedRuns } from '../../stages/course-tests/decide-tests.ts';
+import { courseTestsStage, gradedRuns } from '../../stages/course-tests-stage.ts';
 import { letterOf } from '../rubric/chosen-rubric.ts';
 import type { Rubric } from '../rubric/rubric.ts';
 

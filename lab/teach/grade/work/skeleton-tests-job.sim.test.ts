@@ -11,8 +11,7 @@ import { writeSolutionWithTester } from '../../raftgo/go-test/testdata/with-test
 import { startsNatively } from '../../raftgo/starts-natively.ts';
 import { simulateProgram } from '../../sim/program/simulate-program.ts';
 import { coursePlanLimits } from '../../sim/simulator/go-simulator.ts';
-import { courseTestsStage } from '../../stages/course-tests-stage.ts';
-import { gradedRuns } from '../../stages/course-tests/decide-tests.ts';
+import { courseTestsStage, gradedRuns } from '../../stages/course-tests-stage.ts';
 import { describeWith } from '../../../support/testing/test-with.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 import { buildModule, loadModule } from './course-module.ts';

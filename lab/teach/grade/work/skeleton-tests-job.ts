@@ -4,18 +4,21 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import { readCourseFolder } from '../../raftgo/course-folder.ts';
 import { embeddedFiles } from '../../raftgo/data-files.ts';
 import { CompileError } from '../../raftgo/go-build.ts';
-import { combine, foldersOfTests, type Combination, type Files } from '../../raftgo/go-test/skeleton.ts';
-import { testLimits } from '../../raftgo/go-test/test-limits.ts';
-import { readTestSuite } from '../../raftgo/go-test/test-suite.ts';
+import { combine, type Combination, type Files } from '../../raftgo/go-test/skeleton.ts';
 import { onLabRaft } from '../../raftgo/lab-raft.ts';
 import { serviceFolders, serviceOn, type ServiceCourse } from '../../raftgo/service-folder.ts';
 import { shellWord } from '../../../support/shell-word.ts';
-import { impactOfProblem, replayFlags } from '../../stages/course-tests/conclude-tests.ts';
+import { courseTestsStage, gradedRuns } from '../../stages/course-tests-stage.ts';
+import {
+  impactOfProblem,
+  replayFlags,
+  type CourseTestsEvidence,
+} from '../../stages/course-tests/conclude-tests.ts';
 import type { JudgedProblem } from '../../stages/course-tests/confirm-failure.ts';
-import { decideTests, gradedRuns } from '../../stages/course-tests/decide-tests.ts';
-import { isObstacle, TestPrograms } from '../../stages/course-tests/test-programs.ts';
+import { isObstacle } from '../../stages/course-tests/test-programs.ts';
 import { describeMissingMember } from '../../../sim/counterexamples/layer.ts';
-import type { StageContext } from '../../../stages/stage.ts';
+import type { StageResult } from '../../../stages/result.ts';
+import { interrupted, type StageContext } from '../../../stages/stage.ts';
 import { makeFoldersWritable } from '../../../support/make-folder.ts';
 import { copySources, replaceFolder } from '../submission/copy-submission.ts';
 import { noEvidence, type JobCheck, type JobOutcome } from './job-outcome.ts';
@@ -163,7 +166,7 @@ async function runTests(
   task: TestsTask,
   top: string,
   { files, data }: Pick<Combination, 'files' | 'data'>,
-  { signal, onProgress }: Control,
+  control: Control,
 ): Promise<Examined> {
   await replaceFolder(top, async (temporary) => {
     for (const [path, content] of Object.entries({ ...(data && embeddedFiles(data)), ...files })) {
@@ -173,33 +176,42 @@ async function runTests(
   });
   const { skeleton, tests, cluster, clock } = task;
   const sources = data?.sources.map((file) => ({ ...file, path: resolve(top, file.path) })) ?? [];
-  // The course's tester fails a test after two minutes, so waiting longer would change no result.
-  const options = { signal, limits: testLimits };
-  await using cleanup = new AsyncDisposableStack();
-  onProgress?.('building the tests');
-  const built = [];
-  for (const folder of foldersOfTests({ tests: skeleton.tests.filter(({ name }) => tests.includes(name)) })) {
-    const read = await readTestSuite(join(top, skeleton.service?.folder ?? skeleton.raft, folder), top);
-    const suite = {
-      ...read,
+  const stages = new Map<string, StageResult<CourseTestsEvidence>>();
+  for (const [folder, own] of Map.groupBy(tests, dirname)) {
+    const choice = {
+      course: join(top, skeleton.service?.folder ?? skeleton.raft, folder),
       data: data && { ...data, sources, workingFolder: join(data.workingFolder, folder) },
     };
-    const programs = cleanup.use(new TestPrograms(suite, options, { top, cluster, image: goImage }));
-    const isVirtual = clock === 'virtual' && skeleton.service === undefined;
-    built.push({ folder, programs, program: await (isVirtual ? programs.preferred() : programs.real()) });
+    const stage = await courseTestsStage(choice, control, {
+      ...gradedRuns,
+      pattern: `^(${own.map((test) => basename(test)).join('|')})$`,
+      isolation: { top, cluster, image: goImage },
+      needsRealTime: clock !== 'virtual' || skeleton.service !== undefined,
+      mustRun: true,
+    });
+    if (control.signal.aborted) throw interrupted("during the course's tests");
+    for (const test of own) stages.set(test, stage);
   }
-  const problems = new Map<string, JudgedProblem>();
-  for (const { folder, programs, program } of built) {
-    const names = tests.filter((test) => dirname(test) === folder).map((test) => basename(test));
-    for (const problem of await decideTests(programs, program, names, onProgress))
-      problems.set(join(folder, problem.test), problem);
-  }
-  const checks = tests.map((test) => checkOf(task, test, problems.get(test)));
+  const checks = tests.map((test) => checkOf(task, test, problemOf(basename(test), stages.get(test))));
+  const [first] = stages.values();
   const clause =
     skeleton.service === undefined
-      ? built[0]?.program.whyRealTime?.replace(/^./, (first) => first.toLowerCase()).replace(/\.$/, '')
+      ? first?.evidence.whyRealTime?.replace(/^./, (letter) => letter.toLowerCase()).replace(/\.$/, '')
       : "only real threads show a service's data races and its speed";
   return { verdict: 'examined', checks, features: [], ...(clause !== undefined && { whyRealTime: clause }) };
+}
+
+/** Returns undefined if the test has passed, at once or when it was repeated in real time. */
+function problemOf(
+  test: string,
+  stage: StageResult<CourseTestsEvidence> | undefined,
+): JudgedProblem | undefined {
+  const problem = stage?.evidence.problems.find((each) => each.test === test);
+  if (problem !== undefined) return problem.inRealTime === 'passed' ? undefined : problem;
+  const check = stage?.checks.find(({ name }) => name === test);
+  if (check?.outcome === 'passed') return undefined;
+  const reason = check?.outcome === 'skipped' ? check.reason : 'the test program does not have this test';
+  return { test, outcome: 'inconclusive', reason, seeds: [gradedRuns.firstSeed] };
 }
 
 function replayOf(

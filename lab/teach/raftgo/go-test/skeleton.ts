@@ -85,7 +85,7 @@ export async function readSkeleton(named: string, api?: ServiceApi): Promise<Ske
 }
 
 /** Returns the folders that have tests, relative to that of the Raft or the service. */
-export function foldersOfTests({ tests }: Pick<Skeleton, 'tests'>): string[] {
+function foldersOfTests({ tests }: Pick<Skeleton, 'tests'>): string[] {
   return [...new Set(tests.map(({ name }) => dirname(name)))];
 }
 

@@ -21,6 +21,7 @@ export interface CourseTestsEvidence extends Pick<Tally, 'runs' | 'virtualSecond
   /** `passed` means that every selected test ran, that every run had a result, and that at least one passed. */
   readonly outcome: 'passed' | 'failed' | 'inconclusive';
   readonly clock?: ListedProgram['clock'];
+  readonly whyRealTime?: ListedProgram['whyRealTime'] | undefined;
   readonly firstSeed?: number;
   /** The number of seeds that were planned. */
   readonly seeds?: number;
@@ -77,7 +78,15 @@ export function concludeTests(search: EndedSearch): StageResult<CourseTestsEvide
     replay: (problem.outcome === 'failed' ? search.replays?.get(problem.test) : undefined) ?? problem.replay,
     links: [],
   });
-  const evidence = { clock, tests, ...search.range, runs, virtualSeconds: tally.virtualSeconds, problems };
+  const evidence = {
+    clock,
+    whyRealTime,
+    tests,
+    ...search.range,
+    runs,
+    virtualSeconds: tally.virtualSeconds,
+    problems,
+  };
   if (first?.outcome === 'failed') {
     const [seed = 1] = first.seeds;
     const failure = {

@@ -46,7 +46,9 @@ export function isCertain({ outcome, kind }: FailedSeeds, program: TestProgram, 
 
 export async function confirmFailure(problem: FailedSeeds, control: Control): Promise<JudgedProblem> {
   const { programs, program, stalls, runs, workers, signal } = control;
-  if (problem.outcome !== 'failed' || isCertain(problem, program, stalls)) return problem;
+  if (isCertain(problem, program, stalls)) return problem;
+  if (program.clock === 'real') return repeatInRealTime(problem, control);
+  if (problem.outcome !== 'failed') return problem;
   if (needsRealTime(program)) return confirmInRealTime(problem, control);
   const [firstSeed = 1] = problem.seeds;
   const isDone = (soFar: Tally): boolean => soFar.runs.failed > 0;
@@ -62,6 +64,17 @@ export async function confirmFailure(problem: FailedSeeds, control: Control): Pr
     );
   const [seed] = again.seeds;
   return { ...problem, control: `it fails without stalls, with seed ${seed}`, seedWithoutStalls: seed };
+}
+
+/** A service's races depend on the threads' timing, so its failure gets this many repetitions in which to recur. */
+const serviceRepeatsMax = 3;
+
+async function repeatInRealTime(problem: FailedSeeds, control: Control): Promise<JudgedProblem> {
+  const repeatsMax = control.program.suite.isLaterLab ? serviceRepeatsMax : 1;
+  for (let repeats = 1; ; repeats++) {
+    const judged = await confirmInRealTime(problem, control);
+    if (judged.inRealTime !== 'passed' || repeats === repeatsMax) return judged;
+  }
 }
 
 export async function confirmInRealTime(

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
-import { togetherOrAlone } from './decide-tests.ts';
+import { togetherOrAlone } from './together-or-alone.ts';
 
 /** Runs three tests that fail, on a machine that has room for this many. */
 async function outcomes(room: number, width: number) {
