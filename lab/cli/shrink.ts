@@ -90,8 +90,6 @@ const suiteSchema = z.object({
   answers: z.array(
     z.object({
       name: z.string(),
-      outcome: z.string(),
-      isAdvice: z.boolean(),
       rule: checkNameSchema.optional(),
       seen: z.string().default(''),
       crash: z.object({ point: crashPointSchema }).optional(),
@@ -110,9 +108,8 @@ async function shrinkSuite(folder: string, options: ShrinkOptions): Promise<numb
   const suite = suiteSchema.safeParse(migrateCaseResults(parseJson(text)));
   if (!suite.success) throw usage(`${file} is not a result file of the conformance tests.`);
   const { answers, findings } = suite.data;
-  const allFailed = answers.filter(({ outcome, isAdvice }) => outcome === 'broken' && !isAdvice);
   const names = findings.flatMap(({ evidence, others }) => [evidence, ...others]);
-  const failed = names.flatMap((name) => allFailed.filter((result) => result.name === name));
+  const failed = names.flatMap((name) => answers.filter((result) => result.name === name));
   const [first] = failed;
   if (first === undefined) return report({ reason: 'not-failed' }, options);
   await openOutputFile(options.out, '--out', signatures.reproducer);

@@ -32,6 +32,7 @@ test('failed test cases are findings of their own only in a file that has no fin
   const answers = [
     { name: 'a', outcome: 'kept' },
     { name: 'b', outcome: 'broken' },
+    { name: 'c', outcome: 'broken', isAdvice: true },
   ];
   expect(migrateCaseResults({ answers })).toEqual({ answers, findings: [{ evidence: 'b', others: [] }] });
   expect(migrateCaseResults({ answers, findings: [] })).toEqual({ answers, findings: [] });

@@ -104,6 +104,6 @@ const caseResultsSchema = z.looseObject({
 export function migrateCaseResults(json: unknown): unknown {
   const { data: stored } = caseResultsSchema.safeParse(json);
   if (stored === undefined) return json;
-  const failed = stored.answers.filter(({ outcome }) => outcome === 'broken');
+  const failed = stored.answers.filter(({ outcome, isAdvice }) => outcome === 'broken' && isAdvice !== true);
   return { findings: failed.map(({ name }) => ({ evidence: name, others: [] })), ...stored };
 }
