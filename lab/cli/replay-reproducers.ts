@@ -17,7 +17,7 @@ import { asRequired, countExpected, exitCodeOf, outcomeOf, type StageResult } fr
 import { requireFakePeers } from '../conformance/stages/run-cases.ts';
 import { verdictOf, type EndedStage } from '../stages/run-stages.ts';
 import { labelOf } from '../stages/checks/reported-check.ts';
-import { reproducersFormat, toJunit } from '../stages/stage-junit.ts';
+import { toJunit } from '../stages/stage-junit.ts';
 import { untestedTopics } from '../stages/stage-lines.ts';
 import { buildTestbed } from '../prepare/build-testbed.ts';
 import { screenOf } from '../stages/findings.ts';
@@ -126,7 +126,7 @@ async function openJunit(junit: string | undefined, files: readonly string[]): P
 }
 
 async function writeJunit(junit: string | undefined, stage: EndedStage): Promise<void> {
-  if (junit !== undefined) await replaceFile(junit, toJunit(verdictOf([stage]), reproducersFormat));
+  if (junit !== undefined) await replaceFile(junit, toJunit(verdictOf([stage])));
 }
 
 function passHeadline(replays: readonly Replay[]): string {

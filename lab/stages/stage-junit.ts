@@ -16,9 +16,6 @@ export interface JunitFormat {
   readonly properties?: JunitSuite['properties'];
 }
 
-export const casesFormat: JunitFormat = { suite: 'raft-lab rules' };
-export const reproducersFormat: JunitFormat = { suite: 'raft-lab again' };
-
 /** A file has room for more of a failure than a terminal. */
 export const failureLines = 120;
 

@@ -6,7 +6,6 @@ import type { ViewerLink } from '../../results/report/viewer.ts';
 import type { RanChecks } from '../../stages/checks/conclude-checks.ts';
 import type { CheckView, ReportedCheck, ReportFormat } from '../../stages/checks/reported-check.ts';
 import type { Finding } from '../../stages/result.ts';
-import { casesFormat } from '../../stages/stage-junit.ts';
 import { markup, nothing } from '../../support/escape.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
@@ -25,7 +24,6 @@ export const caseFormat: ReportFormat = {
   title: 'Raft conformance tests',
   fixture: 'one real node with simulated peers',
   untested: 'several real nodes together, or concurrent clients',
-  junit: casesFormat,
 };
 
 /** Returns the page that explains what a test case is about. */

@@ -51,5 +51,5 @@ export function casesJunit(results: readonly CaseResult<CheckName>[], expected?:
   const describe = (result: CaseResult<CheckName>) => reportedCase(result);
   const { checks } = concludeChecks(node, { expected }, { kind: caseKind, results, describe });
   const stage = { name: 'conformance', ms: 1, checks, summary: '', evidence: undefined };
-  return toJunit(verdictOf([stage]), caseFormat.junit);
+  return toJunit(verdictOf([stage]));
 }

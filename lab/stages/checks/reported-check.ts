@@ -2,7 +2,6 @@
 import type { CheckResult } from '../../check/check-result.ts';
 import type { FailureScreen, Row } from '../../results/report/failure-screen.ts';
 import type { Markup } from '../../support/escape.ts';
-import type { JunitFormat } from '../stage-junit.ts';
 
 /** A part of the paper or of the contract. */
 export interface Section {
@@ -43,7 +42,6 @@ export interface ReportFormat {
   readonly fixture: string;
   /** What no check of this kind tests. */
   readonly untested: string;
-  readonly junit?: JunitFormat;
 }
 
 export interface ReportPlace {

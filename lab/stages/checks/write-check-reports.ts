@@ -32,5 +32,5 @@ export async function writeCheckReports(
     checksToJson(stage, signedRecord(nodeRecord(node), out)),
   );
   const verdict = verdictOf([{ ...stage, name: place.stage, ms, evidence: undefined }]);
-  await writeCiReports(folder, description, { ...verdict, headline: checksHeadline(stage) }, format.junit);
+  await writeCiReports(folder, description, { ...verdict, headline: checksHeadline(stage) });
 }
