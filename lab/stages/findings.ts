@@ -51,12 +51,15 @@ export function asOneCheck(name: string, checks: readonly StageCheck[]): StageCh
 }
 
 /**
- * Gives each finding to the check of its name.
+ * Gives each finding to the first failed check of its name.
  * @param findings worst first
  */
 export function withFindings(checks: readonly StageCheck[], findings: readonly Finding[]): StageCheck[] {
   const ranked = findings.map((finding, rank) => ({ ...finding, rank }));
-  return checks.map((check) => ({ ...check, findings: ranked.filter(({ name }) => name === check.name) }));
+  const byCheck = Map.groupBy(ranked, ({ name }) =>
+    checks.find((check) => check.name === name && check.outcome === 'failed'),
+  );
+  return checks.map((check) => ({ ...check, findings: byCheck.get(check) }));
 }
 
 /**

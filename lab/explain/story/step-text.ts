@@ -210,21 +210,32 @@ export function status(
 }
 
 export function request(from: NodeId, to: NodeId, call: Call): StepText {
-  const what = describeRequest(call);
+  const { type, term } = call;
+  const entries =
+    call.type === 'AppendEntries'
+      ? `，含索引 ${call.prevLogIndex} 之后的 ${call.entries.length} 个条目，提交索引为 ${call.leaderCommit}`
+      : '';
   return {
-    ...bilingualStep(`${from} sends ${to} ${what}.`, `${from} 向 ${to} 发送 ${what}。`),
-    label: untranslated(call.type),
+    ...bilingualStep(
+      `${from} sends ${to} ${describeRequest(call)}.`,
+      `${from} 向 ${to} 发送任期 ${term} 的 ${type}${entries}。`,
+    ),
+    label: untranslated(type),
   };
 }
 
 export function peerResponse(from: NodeId, to: NodeId, call: Call, answer: RpcResponse): StepText {
-  const [what, says] = [`${call.type} term ${call.term}`, describeResponse(answer, call)];
+  const agrees = answer.voteGranted ?? answer.success;
+  const says = {
+    en: describeResponse(answer, call),
+    zh: `任期 ${answer.term}${agrees === undefined ? '' : agrees ? '，同意' : '，拒绝'}`,
+  };
   return {
     ...bilingualStep(
-      `${from} responds to ${what} from ${to}: ${says}.`,
-      `${from} 响应 ${to} 的 ${what}：${says}。`,
+      `${from} responds to ${call.type} term ${call.term} from ${to}: ${says.en}.`,
+      `${from} 响应 ${to} 在任期 ${call.term} 的 ${call.type}：${says.zh}。`,
     ),
-    label: untranslated(says),
+    label: says,
   };
 }
 
