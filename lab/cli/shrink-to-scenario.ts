@@ -13,13 +13,13 @@ import { shrinkOnClusters } from '../stages/shrink/shrink-on-clusters.ts';
 import { describeWait } from '../stages/shrink/shrink-scenario.ts';
 import type { StageContext } from '../stages/stage.ts';
 import { buildVirtualTestbed } from '../prepare/build-testbed.ts';
+import type { CheckedRun } from '../stages/result.ts';
 import { signatures } from '../support/lab-files.ts';
 import { openOutputFile } from '../support/open-output-file.ts';
 import { replaceFile } from '../support/replace-file.ts';
 import { interruptSignal } from './interrupt.ts';
 import { logLine, printLine } from './log-line.ts';
 import { storedInfo } from './report.ts';
-import type { CheckedRun } from '../stages/run-result.ts';
 import { withShrunkRun } from '../stages/shrink/shrunk-run.ts';
 
 interface Request extends Pick<StageContext, 'expected'>, Pick<NodeOptions, 'env'> {

@@ -5,12 +5,15 @@ import type { Comparison } from '../check/expected/expected-failures.ts';
 import type { RatedFailure } from '../check/rules/group-failures.ts';
 import type { RaftRuleName } from '../check/rules/rules.ts';
 import type { Survived } from '../check/survived.ts';
+import type { Judgement } from '../check/verdict.ts';
+import type { NodeLogs } from '../formats/history/free-form-lines.ts';
 import type { LocalReads } from '../formats/history/history.ts';
 import type { Recording } from '../formats/recording/recording.ts';
 import type { SourceLocation } from '../formats/source-location.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
+import type { Results } from '../results/report/results.ts';
+import type { RunInfo } from '../results/report/run-info.ts';
 import type { Skip } from '../support/check-outcome.ts';
-import type { CheckedRun } from './run-result.ts';
 
 /** The failures that violate one rule, or show at one source line. */
 export interface Finding extends RatedFailure {
@@ -49,6 +52,17 @@ export interface SearchWork {
   readonly clusters: number;
   /** The time until the first of them had formed. */
   readonly setupMs: number;
+}
+
+export interface CheckedRun {
+  /** The verdict with all failures, including the expected ones. */
+  readonly whole: Judgement;
+  /** The verdict without the expected failures. */
+  readonly judgement: Judgement;
+  readonly info: RunInfo;
+  readonly results: Results;
+  /** Set if the run is not stored in a folder. */
+  readonly inMemory?: { readonly logs: NodeLogs; readonly digest: string };
 }
 
 /** A check with its explanation. `findings.ts` derives the findings and the screen of a stage from these. */

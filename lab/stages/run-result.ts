@@ -10,26 +10,14 @@ import { isObserved } from '../explain/story/select-finding.ts';
 import { exitIn } from '../results/report/crash-lines.ts';
 import { failedScenarioFile } from '../results/report/failed-scenario.ts';
 import { exitLocation } from '../results/report/node-output.ts';
-import { renderResults, type Results } from '../results/report/results.ts';
+import { renderResults } from '../results/report/results.ts';
 import { runFailure } from '../results/report/run-failure.ts';
 import type { RunInfo } from '../results/report/run-info.ts';
 import { buildStory, failureToExplain } from '../explain/story/build-story.ts';
 import type { Language } from '../explain/story/text.ts';
 import { countOf } from '../support/count-of.ts';
-import type { Finding, StageCheck, StageResult } from './result.ts';
-import type { NodeLogs } from '../formats/history/free-form-lines.ts';
+import type { CheckedRun, Finding, StageCheck, StageResult } from './result.ts';
 import { withScreen } from './findings.ts';
-
-export interface CheckedRun {
-  /** The verdict with all failures, including the expected ones. */
-  readonly whole: Judgement;
-  /** The verdict without the expected failures. */
-  readonly judgement: Judgement;
-  readonly info: RunInfo;
-  readonly results: Results;
-  /** Set if the run is not stored in a folder. */
-  readonly inMemory?: { readonly logs: NodeLogs; readonly digest: string };
-}
 
 export function runResult(
   whole: Judgement,

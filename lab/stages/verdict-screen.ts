@@ -13,8 +13,14 @@ import { testedOf } from '../results/report/run-info.ts';
 import { noteRows, totalRows } from '../results/report/run-rows.ts';
 import { groupSkips, hasRemedy } from '../results/report/skips.ts';
 import { countOf } from '../support/count-of.ts';
-import { exitCodeOf, outcomeOf, passedRun, skippedChecks, type StageResult } from './result.ts';
-import type { CheckedRun } from './run-result.ts';
+import {
+  exitCodeOf,
+  outcomeOf,
+  passedRun,
+  skippedChecks,
+  type CheckedRun,
+  type StageResult,
+} from './result.ts';
 import { verdictOf, type EndedStage, type VerifyOutcome } from './run-stages.ts';
 import { propertyPrefix } from './search/tally.ts';
 import { notTestedIn, shownBy, untestedOf, untestedTopics, verdictHeadline } from './stage-lines.ts';

@@ -12,8 +12,7 @@ import type {
   RunMode,
 } from '../simulator/simulator.ts';
 import { LabError } from '../../support/lab-error.ts';
-import type { StageResult } from '../../stages/result.ts';
-import type { CheckedRun } from '../../stages/run-result.ts';
+import type { CheckedRun, StageResult } from '../../stages/result.ts';
 import { planOfFailedScenario } from '../../stages/shrink/failed-scenario-plan.ts';
 import { ShrinkBudget } from './shrink-budget.ts';
 import { shrinkInSimulator } from './shrink-in-simulator.ts';

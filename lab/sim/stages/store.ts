@@ -1,8 +1,7 @@
 /** Where simulated runs are stored: in files, or nowhere but in their results, as in a browser. */
 import type { RunInfo } from '../../results/report/run-info.ts';
 import type { RunMode, SimulatedRun } from '../simulator/simulator.ts';
-import type { StageResult } from '../../stages/result.ts';
-import type { CheckedRun } from '../../stages/run-result.ts';
+import type { CheckedRun, StageResult } from '../../stages/result.ts';
 import type { SelectedPlan } from '../../stages/selection/selected-plan.ts';
 import type { StageContext } from '../../stages/stage.ts';
 

@@ -1,8 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
 import type { PropertyResult } from '../../check/property.ts';
-import { exitCodeOf, inconclusiveStage } from '../result.ts';
-import type { CheckedRun } from '../run-result.ts';
+import { exitCodeOf, inconclusiveStage, type CheckedRun } from '../result.ts';
 import { searchRuns } from './search-runs.ts';
 import type { Search, Searcher } from './search.ts';
 

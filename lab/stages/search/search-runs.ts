@@ -3,8 +3,7 @@ import type { OverallVerdict } from '../../check/verdict.ts';
 import { seedMax } from '../../support/seed-max.ts';
 import { searchLoop } from '../../search/search-loop.ts';
 import { findingsIn, withRunFindings } from '../findings.ts';
-import type { StageResult } from '../result.ts';
-import type { CheckedRun } from '../run-result.ts';
+import type { CheckedRun, StageResult } from '../result.ts';
 import type { Search, Searcher, SeedRun } from './search.ts';
 import { addRun, concludeSearch, emptyTally, type SearchEvidence } from './tally.ts';
 

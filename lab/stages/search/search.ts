@@ -4,8 +4,7 @@ import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { PlanShape } from '../../formats/plan/generate/plan-shape.ts';
 import type { Lanes, LoopOptions, Slot } from '../../search/search-loop.ts';
 import type { SeedVerdict } from './seed-verdict.ts';
-import type { StageResult } from '../result.ts';
-import type { CheckedRun } from '../run-result.ts';
+import type { CheckedRun, StageResult } from '../result.ts';
 import type { StageContext } from '../stage.ts';
 import type { SearchEvidence } from './tally.ts';
 

@@ -6,8 +6,7 @@ import { commonTopics } from '../../check/untested.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { countOf } from '../../support/count-of.ts';
 import { sumCounts } from '../../support/sum-counts.ts';
-import type { CheckedRun } from '../run-result.ts';
-import { inconclusiveStage, type StageResult } from '../result.ts';
+import { inconclusiveStage, type CheckedRun, type StageResult } from '../result.ts';
 import type { Gaps } from './seed-verdict.ts';
 
 export interface SearchEvidence {

@@ -1,7 +1,6 @@
 /** Runs a given plan, on another host if the first cannot decide it. */
 import { asOneCheck } from '../findings.ts';
-import { skippedStage, type StageResult } from '../result.ts';
-import type { CheckedRun } from '../run-result.ts';
+import { skippedStage, type CheckedRun, type StageResult } from '../result.ts';
 import type { StageContext } from '../stage.ts';
 import type { Host } from '../testbed/host.ts';
 import { isHost, requireHost, type Testbed } from '../testbed/testbed.ts';

@@ -1,8 +1,7 @@
 /** A failure is explained by a run of its shrunk scenario, which is stored inside the folder of the original run. */
-import type { CheckedRun } from '../run-result.ts';
 import type { ShrunkScenario } from '../../results/report/run-info.ts';
 import type { StageContext } from '../stage.ts';
-import type { StageResult } from '../result.ts';
+import type { CheckedRun, StageResult } from '../result.ts';
 import { reportRun } from '../check-run.ts';
 import { shrunkRunFolder } from '../../results/report/failed-scenario.ts';
 import { withScreenOf } from '../findings.ts';

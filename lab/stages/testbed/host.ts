@@ -2,8 +2,7 @@
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import type { Skip } from '../../support/check-outcome.ts';
-import type { StageResult } from '../result.ts';
-import type { CheckedRun } from '../run-result.ts';
+import type { CheckedRun, StageResult } from '../result.ts';
 import type { Search, Searcher } from '../search/search.ts';
 import type { Purpose, SelectedPlan } from '../selection/selected-plan.ts';
 import type { StageContext } from '../stage.ts';

@@ -1,8 +1,7 @@
 /** Converts a run into an outcome, by the properties that judge its plan. */
 import { eventsOn } from '../../../results/report/failure-screen.ts';
 import { runFailure } from '../../../results/report/run-failure.ts';
-import type { CheckedRun } from '../../../stages/run-result.ts';
-import type { StageResult } from '../../../stages/result.ts';
+import type { CheckedRun, StageResult } from '../../../stages/result.ts';
 import type { PlanEvidence } from '../../../stages/selection/plan-stage.ts';
 import type { PlanTest } from '../rubric-tests/rubric-test.ts';
 import { simulatorIn } from '../../../stages/testbed/testbed.ts';
