@@ -14,7 +14,7 @@ export interface Located {
 
 /** @param byNames finds the line in a node that does not report its statements: course code, or a compiled starter */
 export function locate(
-  { sources: files = [] }: Pick<SourceMap, 'sources'>,
+  { sources: files }: Pick<SourceMap, 'sources'>,
   { events }: Pick<SourceTrace, 'events'>,
   symptom: Symptom,
   byNames: () => SourceLocation | undefined,

@@ -14,8 +14,8 @@ export const sourceMapSchema = z.object({
   files: z.array(z.string()),
   /** Set for a key-value service, whose `packagePath` is the parent of its packages. `raft` is one of those. */
   service: z.object({ api: z.enum(serviceApis), raft: z.string() }).optional(),
-  /** The files as the student wrote them. Absent in a module of an earlier release. */
-  sources: z.array(z.object({ path: z.string(), name: z.string().optional(), text: z.string() })).optional(),
+  /** The files as the student wrote them. */
+  sources: z.array(z.object({ path: z.string(), name: z.string().optional(), text: z.string() })),
   /** The places that call the package `bridge/schedule`. Site number n is at index n - 1. */
   sites: z.array(z.object({ ...sourceLine, kind: z.enum(['lock', 'unlock', 'call', 'send', 'go', 'loop']) })),
   blocks: z.array(z.object({ ...sourceLine, endLine: z.int() })),

@@ -27,7 +27,7 @@ export function linesOf(
 }
 
 /** Leaves out comments, and the bodies of function literals, which have their own blocks. */
-function ownLines({ blocks, sources: files = [] }: SourceMap, block: Block): ExecutedLine[] {
+function ownLines({ blocks, sources: files }: SourceMap, block: Block): ExecutedLine[] {
   const { file, line, endLine } = block;
   const sources = sourcesOf(files.filter(({ path }) => path === file));
   const inner = blocks.filter((other) => other.line > line && contains(block, other));

@@ -34,7 +34,7 @@ export const traitsPath = `${dataFolder}/learned.json`;
 const learnNsMax = 60e9;
 const outputLinesMax = 20;
 /** A program that fails in an `init` function has not sent its source map yet. */
-const noSourceMap = { packagePath: '', files: [], sites: [], blocks: [], isPrintSafe: true };
+const noSourceMap = { packagePath: '', files: [], sources: [], sites: [], blocks: [], isPrintSafe: true };
 
 /**
  * @param bytes the result of `buildCourseWasm`

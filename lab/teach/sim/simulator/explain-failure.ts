@@ -67,7 +67,7 @@ async function storyOfStacks(
   failure: IdentifiedFailure,
   { ignoredRules, shrinks, signal }: ExplainOptions,
 ): Promise<SourceStory> {
-  const sources = sourcesOf(program.sources ?? []);
+  const sources = sourcesOf(program.sources);
   const actions = locateFailure(failure, run, sources);
   // A violation or a crash is visible at once. The other failures need the rest of the run as evidence.
   const isImmediate = failure.kind === 'violation' || failure.kind === 'crash';

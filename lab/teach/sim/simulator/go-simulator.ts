@@ -48,7 +48,7 @@ export function goSimulator(program: GoProgram, origin?: Origin): Simulator {
     program,
     unmapped: mapping.fatal.length > 0 ? describeMapping(mapping, origin?.fieldMap ?? {}) : undefined,
     blocks,
-    sources: program.sources ?? [],
+    sources: program.sources,
     stallable: { planLimits: coursePlanLimits, run: (request) => traceableRun(program, request) },
     replacesCluster: true,
     toolchain: toolchainOf(program),

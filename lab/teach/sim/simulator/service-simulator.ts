@@ -20,7 +20,7 @@ export function serviceSimulator(
   program: GoProgram,
   loadOnLabRaft?: () => Promise<GoProgram | string>,
 ): ClockedSimulator {
-  const { service, sources = [] } = program;
+  const { service, sources } = program;
   if (service === undefined) throw new TypeError('this module has no service');
   const isRaftCode = ({ file }: Pick<SourceLine, 'file'>): boolean => file.startsWith(`${service.raft}/`);
   // Of the Raft's places, only its sends stall, and they stand for applyCh. So a line means the same on another Raft.

@@ -22,7 +22,7 @@ const stateSchema = z
   .object({
     status: z.unknown().optional(),
     fields: ifValid(z.custom<Fields>((value) => typeof value === 'object' && value !== null)),
-    // Earlier starters send these instead of `fields`.
+    // The protocol lets a node send these instead of `fields`.
     vote: ifValid(z.string().nullable()),
     log: ifValid(z.object({ length: z.int().min(0), last: z.array(logEntrySchema) })),
     registers: ifValid(z.record(z.string(), z.string())),
