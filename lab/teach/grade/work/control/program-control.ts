@@ -2,8 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import { glob } from 'node:fs/promises';
 import { basename, join } from 'node:path';
+import { parseArgsStringToArgv } from 'string-argv';
 import { listed } from '../../../../check/format.ts';
-import { argvOf } from '../../../../cluster/node-spec.ts';
 import type { Manifest } from '../../../../formats/manifest.ts';
 import { toolchains, type Toolchain } from '../../../../hosts/project/toolchains.ts';
 import { readSource } from '../../../sources/starters.ts';
@@ -98,8 +98,9 @@ export async function programControl(manifest: Manifest, folder: string): Promis
 }
 
 /** Returns the interpreter that the machine must have for the command to start, if that is a script. */
-async function interpreterOf({ command }: Manifest, folder: string): Promise<string | undefined> {
-  const script = command === undefined ? undefined : await readSource(folder, argvOf(command)[0]);
+async function interpreterOf({ command = '' }: Manifest, folder: string): Promise<string | undefined> {
+  const [program] = typeof command === 'string' ? parseArgsStringToArgv(command) : command;
+  const script = program === undefined ? undefined : await readSource(folder, program);
   const [, name, path] = shebang.exec(script ?? '') ?? [];
   return name ?? path;
 }
