@@ -45,7 +45,7 @@ export function locateCaseFailure(
   result: CaseResult,
   trace: SourceTrace,
 ): SourceLocation | undefined {
-  const sources = sourcesOf(program.sources ?? []);
+  const sources = sourcesOf(program.sources);
   const [action] = isDeviation(result) ? violation(result, trace, sources) : stall(trace, sources);
   return action && withLeads(locationOf(action, realNode, sources), action, trace.steps, sources);
 }

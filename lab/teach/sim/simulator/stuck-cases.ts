@@ -19,7 +19,7 @@ import { nsPerMs } from '../../../sim/world/virtual-time.ts';
 
 /** A wasteful Raft may be correct, so a limit fails nothing. */
 export function beyondLimit(
-  { sources = [] }: SimulatedProgram,
+  { sources }: SimulatedProgram,
   testCase: TestCase,
   { message, at }: Pick<ExceededLimit, 'message' | 'at'>,
 ): CaseResult {
@@ -35,7 +35,7 @@ export function failIfHung(
   result: CaseResult,
   trace: SourceTrace,
 ): CaseResult | undefined {
-  const sources = sourcesOf(program.sources ?? []);
+  const sources = sourcesOf(program.sources);
   const [action] = [
     ...trace.crashes.flatMap((crash) => (crash.isHang ? crashActions(crash, trace, sources) : [])),
     ...lastingDeadlocks(program, trace),
