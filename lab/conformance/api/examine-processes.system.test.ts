@@ -14,7 +14,7 @@ import type { ApiLimits } from './limits.ts';
 /** These tests mostly wait, so they run concurrently, each with its own cluster. */
 const test: typeof jestTest.concurrent = jestTest.concurrent;
 
-const pathOf = (relative: string): string => fileURLToPath(new URL(`../${relative}`, import.meta.url));
+const pathOf = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
 
 let logs: string;
 beforeAll(async () => {
