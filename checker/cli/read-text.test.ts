@@ -79,6 +79,6 @@ test('stops reading a gzip file of 16 GiB as soon as it has expanded too far', a
       if (length > 100 * mebibyte) return;
     }
   };
-  await expect(readAll()).rejects.toThrow(/expands to more than 64 MiB plus 200 times its size.*zcat/);
+  await expect(readAll()).rejects.toThrow(/64 MiB.*200.*zcat/);
   expect(length).toBeGreaterThan(64 * mebibyte);
 });

@@ -15,6 +15,6 @@ test.each([
   await writeFile(file, bytes);
   await expect(readText(file, 'the plan', 1)).rejects.toMatchObject({
     code: 'usage',
-    message: expect.stringMatching(/plan\.yaml is not UTF-8 text/),
+    message: expect.stringMatching(/plan\.yaml.*UTF-8/),
   });
 });

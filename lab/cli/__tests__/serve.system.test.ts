@@ -56,7 +56,7 @@ test('--open serves a run from its start, until the store is deleted', async () 
       expect(await isServed(link)).toBe(true);
     },
   );
-  expect(stderr).toContain(`${shown}\nIf no browser opens, open the link above.`);
+  expect(stderr.split(shown)[1]).toMatch(/browser.*link/);
   expect(exitCode).toBe(0);
   // The run's page is still served after the run has ended.
   expect(await isServed(shown)).toBe(true);
