@@ -30,6 +30,9 @@ const oldestMinor = 16;
  */
 export const goSettings = { GO111MODULE: 'on', GOFLAGS: ' ', GOWORK: 'off', CGO_ENABLED: '0' };
 
+/** A sandbox's home folder is the submission's copy. Without a folder for its settings, Go leaves no counters there. */
+const withoutTelemetry = { XDG_CONFIG_HOME: '/dev/null' };
+
 /** Go prints this if a package needs cgo. TinyKV's storage engine does, and some solutions import it. */
 export const needsC = 'build constraints exclude all Go files';
 /** Flags that link a cgo build statically, so that the program runs in any container. */
@@ -53,7 +56,7 @@ export function runGo(args: readonly string[], options: GoOptions): Promise<GoRe
       // Set PWD, so that Go does not resolve symlinks in its working directory. Go compares the paths in the
       // `-overlay` file as text, so they would not match a resolved directory.
       env: {
-        ...(sandbox === undefined ? process.env : sandboxEnvironment(sandbox)),
+        ...(sandbox === undefined ? process.env : { ...sandboxEnvironment(sandbox), ...withoutTelemetry }),
         ...goSettings,
         PWD: cwd,
         ...env,
