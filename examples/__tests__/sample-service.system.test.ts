@@ -27,7 +27,6 @@ function compared(command: readonly string[], service: string, report: string) {
     status,
     ...expectedFailures,
     passed: cases.filter(({ outcome }) => outcome === 'kept').length,
-    wasOverloaded: cases.some(({ cause }) => cause === 'overload'),
   };
 }
 
@@ -47,14 +46,19 @@ const shortRun = [
   '--no-shrink',
 ];
 
-const [selection, passedMin] = runsAll ? [[], 100] : [['--only', '5.4'], 7];
+// The library's known failures are in the test cases of snapshots.
+const [selection, passedMin] = runsAll ? [[], 100] : [['--only', '7'], 7];
 
 testWith('go')('the sample service has only the expected failures of its library', async () => {
   const service = join(store, 'service');
   build(ownApi, service);
-  const suite = comparedCases(service, ...selection);
-  // On an overloaded machine, the library can lose its lease, which makes a test case inconclusive.
-  expect(suite).toMatchObject({ status: suite.wasOverloaded ? inconclusive : 0, unexpected: [] });
+  const suite = await retryTest(attemptsMax, () => {
+    const result = comparedCases(service, ...selection);
+    // On an overloaded machine, the library can lose its lease, which makes a test case inconclusive.
+    retryIf(result.status === inconclusive, 'inconclusive');
+    return result;
+  });
+  expect(suite).toMatchObject({ status: 0, unexpected: [] });
   expect(suite.expected.length).toBeGreaterThan(0);
   expect(suite.passed).toBeGreaterThan(passedMin);
   const run = await retryTest(attemptsMax, () => {
