@@ -43,7 +43,7 @@ export default {
   // real leaks.
   workerGracefulExitTimeout: 10_000,
   maxWorkers: availableParallelism(),
-  // Run even a file's `test.concurrent` tests one at a time. On two cores, each worker can run only one
-  // cluster.
+  // Run even a file's `test.concurrent` tests one at a time. The workers' clusters already fill the
+  // cores.
   maxConcurrency: 1,
 };

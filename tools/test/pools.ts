@@ -21,9 +21,15 @@ const TestRunner = jestRunner.default as unknown as typeof jestRunner.default.de
 /** Gives a simulation a sixth of the CPU share of another process. */
 const nicer = 8;
 const nicest = 19;
+/** A test with a real cluster uses about half a core. */
+const waitingWorkersPerCore = 1.5;
 
 export default class Pools extends EmittingTestRunner {
   readonly #runner = new TestRunner(this._globalConfig, this._context);
+  readonly #waitingRunner = new TestRunner(
+    { ...this._globalConfig, maxWorkers: Math.floor(waitingWorkersPerCore * this._globalConfig.maxWorkers) },
+    this._context,
+  );
   /** If a listener throws, Jest's runner silently drops the remaining files of its pool. */
   readonly #listenerErrors: unknown[] = [];
 
@@ -31,20 +37,26 @@ export default class Pools extends EmittingTestRunner {
     event: Name,
     listener: (data: TestEvents[Name]) => void | Promise<void>,
   ): () => void {
-    return this.#runner.on(event, async (data) => {
+    const guarded = async (data: TestEvents[Name]): Promise<void> => {
       try {
         await listener(data);
       } catch (error) {
         this.#listenerErrors.push(error);
         throw error;
       }
-    });
+    };
+    const stops = [this.#runner, this.#waitingRunner].map((runner) => runner.on(event, guarded));
+    return () => {
+      for (const stop of stops) stop();
+    };
   }
 
   async runTests(tests: Test[], watcher: TestWatcher, options: TestRunnerOptions): Promise<void> {
     for (const { path } of tests) if (outcomeOf(path) === 'passed') storeResult(path, { outcome: 'pending' });
     const run = async (pool: Test[] = []): Promise<void> => {
-      if (pool.length > 0) await this.#runner.runTests(pool, watcher, options);
+      const waits = pool.some((test) => poolOf(test) === 'foreground' && tierOf(test.path) === 'system');
+      if (pool.length > 0)
+        await (waits ? this.#waitingRunner : this.#runner).runTests(pool, watcher, options);
     };
     if (options.serial) return run(tests);
     const { foreground, background, browser, exclusive = [] } = Object.groupBy(tests, poolOf);

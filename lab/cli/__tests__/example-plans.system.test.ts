@@ -32,16 +32,18 @@ describe('in processes', () => {
     expect(changes.filter((change) => change.seen === 0)).toEqual([]);
   });
 
-  test.each(sampled(['deposed-leader.yaml', 'lost-acknowledgement.yaml']))(
-    'the reference node passes %s',
-    async (plan) => {
-      expect(troubles(await decided(plan, '--cluster', 'process'))).toEqual([]);
-    },
-  );
-
-  test('the reference node passes with its native peer protocol, which the lab cannot parse', async () => {
-    const results = await decided('deposed-leader.yaml', '--cluster', 'process', '--env', 'RAFT_RPC=off');
-    expect(troubles(results)).toEqual([]);
+  test.each(
+    sampled<[name: string, plan: string, flags: string[]]>([
+      [
+        'with its native peer protocol, which the lab cannot parse',
+        'deposed-leader.yaml',
+        ['--env', 'RAFT_RPC=off'],
+      ],
+      ['with RPCs', 'deposed-leader.yaml', []],
+      ['with RPCs', 'lost-acknowledgement.yaml', []],
+    ]),
+  )('the reference node %s passes %s', async (_, plan, flags) => {
+    expect(troubles(await decided(plan, '--cluster', 'process', ...flags))).toEqual([]);
   });
 
   test.each(
