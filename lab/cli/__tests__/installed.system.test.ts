@@ -20,7 +20,11 @@ test('a checkout runs the lab without the tools for tests, checks and the site',
 test('the branch "package" installs the same files as the tarball', () => {
   const cwd = join(directory, 'from-branch');
   mkdirSync(cwd);
-  succeed(`npm install --prefix . 'git+file://${checkout}#package'`, { cwd });
+  succeed(`npm install --prefix . 'git+file://${checkout}#package'`, {
+    cwd,
+    // Saves compiling the optional native code.
+    env: { NODE_GYP_FORCE_PYTHON: 'false' },
+  });
   const packed = succeed(`tar -tzf '${tarball('raft-lab')}'`, { cwd })
     .trim()
     .split('\n');
