@@ -60,6 +60,10 @@ bench-starter-seeds: $(RUNTIME) ## run seeds on each starter's solution in virtu
 bench-browser: $(TOOLS) ## time each lab from an edit to its failure in the tutorial's page (needs Chromium); fails above 1.5 s for TypeScript or 3 s for Python; ROUNDS= OPTIONS=
 	$(RUN_TS) bench/speed/browser.ts $(ROUNDS) $(OPTIONS)
 
+.PHONY: bench-autograder
+bench-autograder: $(RUNTIME) ## time the set-up of an autograder in a minimal Debian, and check two grades (needs root and debootstrap); LAB=
+	$(RUN_TS) bench/speed/autograder.ts $(LAB)
+
 .PHONY: bench-command
 bench-command: $(RUNTIME) ## time a shell command at an earlier commit and at HEAD; COMMAND= BASE= ROUNDS=
 	$(RUN_TS) bench/speed/command.ts $(or $(BASE),HEAD~) $(or $(ROUNDS),3) '$(subst ','\'',$(COMMAND))'

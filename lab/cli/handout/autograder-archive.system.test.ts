@@ -164,7 +164,7 @@ if (!isRoot()) process.stderr.write('SKIPPED: run_autograder needs root.\n');
 
   beforeAll(async () => {
     const files = unzipSync(await packAutograder({ step: '1.2' }));
-    // `autograder.system.test.ts` runs the real set-up, which needs a network.
+    // `make bench NAME=autograder` runs the real set-up, which needs a network.
     files['setup.sh'] = Buffer.from(`ln -s '${labRoot}/node_modules' "$1/raft-lab"`);
     write('bundle', { 'autograder.py': read('source/autograder.py') });
     writeFileSync(at('bundle/lab.zip'), zipSync(files, { level: 0 }));
