@@ -8,7 +8,6 @@ import { retryIf, retryTest } from '../support/testing/retry-test.ts';
 import {
   assertPassed,
   runScenario,
-  type Scenario,
   assertLinearizable,
   scenarios,
   startCluster,
