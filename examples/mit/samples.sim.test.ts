@@ -147,7 +147,7 @@ describeWithWasm()('a solution', () => {
 
   /** Returns the place of a sample's statement. */
   function lineOf(sample: string): { file: string; line: number } {
-    const { path = '', text = '' } = built.sources?.find((file) => file.text.includes(`"${sample}"`)) ?? {};
+    const { path = '', text = '' } = built.sources.find((file) => file.text.includes(`"${sample}"`)) ?? {};
     return { file: path, line: 1 + text.split('\n').findIndex((line) => line.includes(`"${sample}"`)) };
   }
 
