@@ -16,8 +16,9 @@ const finding = {
   name: 'starts',
   says: '',
   link: '',
-  outcome: 'skipped',
-  cause: 'unmapped',
+  outcome: 'inconclusive',
+  cause: 'lab',
+  isUnmapped: true,
   ...skip,
 } as const;
 const notStarted = contractOutcome({
