@@ -140,18 +140,14 @@ describe.each(
 });
 
 describe('a correct solution', () => {
-  testWithGo('with unusual fields and files passes without hints', async () => {
-    const folder = await writeSolution(join(directory, 'unusual'), { quirk: 'unusual' });
-    for (const name of ['snapshot-brings-state', 'one-vote', 'acknowledges-what-came'])
-      expect(await runSuite(folder, '--only', name)).toMatchObject({
-        code: 0,
-        results: [{ outcome: 'kept' }],
-      });
-  });
-
-  testWithGo('with its own conventions and Persister method passes', async () => {
-    const folder = await writeSolution(join(directory, 'conventions'), { quirk: 'own-conventions' });
-    for (const name of ['log-survives-restart', 'followers-at-snapshot-end-go-on'])
+  testWithGo.each(
+    sampled([
+      ['own-conventions', ['log-survives-restart', 'followers-at-snapshot-end-go-on']],
+      ['unusual', ['snapshot-brings-state', 'one-vote', 'acknowledges-what-came']],
+    ]),
+  )('with the quirk %s passes without hints', async (quirk, names) => {
+    const folder = await writeSolution(join(directory, quirk), { quirk });
+    for (const name of names)
       expect(await runSuite(folder, '--only', name)).toMatchObject({
         code: 0,
         results: [{ outcome: 'kept' }],

@@ -2,8 +2,6 @@
  * Jest's `runner`, with two pools of workers. Tests with real clusters often wait. The simulation tier runs beside
  * them at a lower priority, and uses the idle time.
  */
-import { getPriority, setPriority } from 'node:os';
-import { basename } from 'node:path';
 import * as jestRunner from 'jest-runner';
 import {
   EmittingTestRunner,
@@ -13,14 +11,11 @@ import {
   type TestWatcher,
 } from 'jest-runner';
 import { outcomeOf, storeResult } from './results.ts';
-import { hasTag, tierOf } from './tiers.ts';
+import { poolOf, tierOf } from './tiers.ts';
 
 // The types describe the CommonJS build, in which the class is one level deeper.
 const TestRunner = jestRunner.default as unknown as typeof jestRunner.default.default;
 
-/** Gives a simulation a sixth of the CPU share of another process. */
-const nicer = 8;
-const nicest = 19;
 /** A test with a real cluster uses about half a core. */
 const waitingWorkersPerCore = 1.5;
 
@@ -54,25 +49,24 @@ export default class Pools extends EmittingTestRunner {
   async runTests(tests: Test[], watcher: TestWatcher, options: TestRunnerOptions): Promise<void> {
     for (const { path } of tests) if (outcomeOf(path) === 'passed') storeResult(path, { outcome: 'pending' });
     const run = async (pool: Test[] = []): Promise<void> => {
-      const waits = pool.some((test) => poolOf(test) === 'foreground' && tierOf(test.path) === 'system');
+      const waits = pool.some(({ path }) => poolOf(path) === 'foreground' && tierOf(path) === 'system');
       if (pool.length > 0)
         await (waits ? this.#waitingRunner : this.#runner).runTests(pool, watcher, options);
     };
     if (options.serial) return run(tests);
-    const { foreground, background, browser, exclusive = [] } = Object.groupBy(tests, poolOf);
-    for (const test of exclusive) await run([test]);
-    // Chromium aborts its requests when a network interface appears (ERR_NETWORK_CHANGED), as one does for a container.
-    await run(browser);
-    const running = run(foreground);
-    // Workers inherit this process's priority when they start, so those above keep theirs.
-    if (background !== undefined) setPriority(Math.min(getPriority() + nicer, nicest));
-    await Promise.all([running, run(background)]);
+    const {
+      foreground,
+      background,
+      browser,
+      exclusive = [],
+    } = Object.groupBy(tests, ({ path }) => poolOf(path));
+    const runWaitingTests = async (): Promise<void> => {
+      for (const test of exclusive) await run([test]);
+      // Chromium aborts its requests when a network interface appears (ERR_NETWORK_CHANGED), as one does for a container.
+      await run(browser);
+      await run(foreground);
+    };
+    await Promise.all([runWaitingTests(), run(background)]);
     if (this.#listenerErrors.length > 0) throw this.#listenerErrors[0];
   }
-}
-
-function poolOf({ path }: Test): 'foreground' | 'background' | 'browser' | 'exclusive' {
-  if (hasTag(path, '@exclusive')) return 'exclusive';
-  if (basename(path).includes('.browser.')) return 'browser';
-  return tierOf(path) === 'sim' || hasTag(path, '@background') ? 'background' : 'foreground';
 }

@@ -4,6 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { createRequire, registerHooks } from 'node:module';
+import { getPriority, setPriority } from 'node:os';
 import type { ProcessEventMap } from 'node:process';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
@@ -14,7 +15,7 @@ import { formatResultsErrors } from 'jest-message-util';
 import type { Config } from 'jest-runner';
 import { resetSecrets } from '../../lab/support/secrets.ts';
 import { withCpuTime } from './cpu-time.ts';
-import { hasTag } from './tiers.ts';
+import { hasTag, poolOf } from './tiers.ts';
 
 type Arguments = [
   Config.GlobalConfig,
@@ -30,8 +31,14 @@ const { default: runInSandbox } = createRequire(import.meta.url)('jest-circus/ru
   readonly default: (...args: Arguments) => Promise<TestResult>;
 };
 
+/** Gives a simulation a sixth of the CPU share of another process. The lowest priority is 19. */
+const backgroundPriority = Math.min(getPriority() + 8, 19);
+/** A worker runs the files of only one pool, but Jest's own process may run all. */
+const isWorker = process.send !== undefined;
+
 export default function runFile(...args: Arguments): Promise<TestResult> {
   const [globalConfig, config, , , file] = args;
+  if (isWorker && poolOf(file) === 'background') setPriority(backgroundPriority);
   return withCpuTime(() =>
     needsSandbox(file) ? runInSandbox(...args) : runShared(globalConfig, config, file),
   );

@@ -1,5 +1,6 @@
 /** A test file's name gives its tier, and the tags in its first comment say what else it needs (CONTRIBUTING.md). */
 import { readFileSync } from 'node:fs';
+import { basename } from 'node:path';
 
 export const tiers = ['short', 'sim', 'system'] as const;
 export type Tier = (typeof tiers)[number];
@@ -11,4 +12,10 @@ export function tierOf(file: string): Tier {
 export function hasTag(file: string, tag: '@background' | '@exclusive' | '@isolated'): boolean {
   const [comment = ''] = /^\/\*\*.*?\*\//s.exec(readFileSync(file, 'utf8')) ?? [];
   return comment.includes(tag);
+}
+
+export function poolOf(file: string): 'foreground' | 'background' | 'browser' | 'exclusive' {
+  if (hasTag(file, '@exclusive')) return 'exclusive';
+  if (basename(file).includes('.browser.')) return 'browser';
+  return tierOf(file) === 'sim' || hasTag(file, '@background') ? 'background' : 'foreground';
 }
