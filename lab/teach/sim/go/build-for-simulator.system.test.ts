@@ -45,12 +45,12 @@ describeWith('go')('with Go', () => {
     expect((await run()).prints).toEqual(prints);
   });
 
-  test('code that starts only as a process is found in its folder, and is not blamed', async () => {
+  test('code that starts only as a process is found in its folder, and passes in real time', async () => {
     const { exitCode, stderr } = await raftLab(
-      ['verify', '--stage', 'search', '--env', 'NEEDS=pipe'],
+      ['verify', '--only', 'one-vote', '--env', 'NEEDS=pipe'],
       course,
     );
-    expect({ exitCode, stderr }).toEqual({ exitCode: 4, stderr: expect.stringMatching(/simulator[^]*pipe/) });
+    expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: expect.stringMatching(/simulator[^]*pipe/) });
   });
 
   test('code is not blamed if only one of its nodes needs a process', async () => {
