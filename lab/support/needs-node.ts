@@ -1,6 +1,8 @@
 /**
  * Import this module first. On an unsupported Node.js version it throws a clear error, before other code can
  * fail with a confusing one. The version is that of `engines` in package.json.
+ *
+ * Node parses every imported module before it runs this one, so the library must use no syntax that Node 20 rejects.
  */
 const oldestNode = 26;
 

@@ -53,9 +53,12 @@ const nextArgument = after(
 /** `name: value` and `name value`, which are also the forms of ordinary sentences. */
 const nextWord = after(String.raw`:? ["']?(?<value>[^\s,;"'\\]+)`);
 
-/** The secrets that need no name: in a header, in a URL, and in the login of curl or etcdctl. */
-const unnamed =
-  /(?:Bearer|Basic) (?=[\w.~-]*[\d+/=A-Z_-])(?<value>[\w+/=.~-]{8,})|:\/\/[^\s:/@"]{0,100}:(?<value>[^\s/"]{1,200})(?=@)|--user[= ]["']?[a-z][\w.-]{0,100}:(?<value>[^\s"'\\]+)/dg;
+const inHeader = /(?:Bearer|Basic) (?=[\w.~-]*[\d+/=A-Z_-])(?<value>[\w+/=.~-]{8,})/;
+const inUrl = /:\/\/[^\s:/@"]{0,100}:(?<value>[^\s/"]{1,200})(?=@)/;
+/** The login of curl or etcdctl. */
+const inLogin = /--user[= ]["']?[a-z][\w.-]{0,100}:(?<value>[^\s"'\\]+)/;
+/** The secrets that need no name. */
+const unnamed = new RegExp([inHeader, inUrl, inLogin].map(({ source }) => source).join('|'), 'dg');
 
 export interface FoundSecret {
   readonly value: string;

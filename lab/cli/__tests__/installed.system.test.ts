@@ -157,7 +157,7 @@ describe.each(sampled(sources))('installed from $source', ({ source, lab, checke
     });
   });
 
-  test.each(['commonjs', 'node16'])('TypeScript 5 finds the types with --module %s', (module) => {
+  test.each(sampled(['commonjs', 'node16']))('TypeScript 5 finds the types with --module %s', (module) => {
     writeFileSync(
       join(project, 'types.ts'),
       `import { expect } from '@jest/globals';
