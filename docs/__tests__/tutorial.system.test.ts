@@ -48,6 +48,8 @@ function testWholeSolution(language: string, applyUpTo: (count: number) => void)
   });
   test('the solution passes the course', async () => {
     applyUpTo(Infinity);
-    await retryTest(attemptsMax, () => verify(`${language}/solution`, 0, steps.length));
+    // The whole course takes minutes.
+    const passed = runsAll ? 0 : steps.length - 1;
+    await retryTest(attemptsMax, () => verify(`${language}/solution`, passed, steps.length));
   });
 }
