@@ -2,7 +2,6 @@
 import { rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { resultsFolders } from '../hosts/project/own-folders.ts';
 import { writeError } from '../support/lab-error.ts';
 import { headOf, signatures } from '../support/lab-files.ts';
 import { obstacleIn, removeOldPasses, removePass } from '../support/results-folder.ts';
@@ -27,6 +26,8 @@ export async function removeOldPassesFor(argv: readonly string[]): Promise<reado
   const inputs = positionals.slice(1).map((word) => join(resolve(word), '/'));
   const isInput = (path: string): boolean =>
     inputs.some((input) => input.startsWith(join(resolve(path), '/')));
+  // The help does not need these modules.
+  const { resultsFolders } = await import('../hosts/project/own-folders.ts');
   // The command itself reports a folder that it cannot use.
   const folders = await resultsFolders(out).catch(() => []);
   try {

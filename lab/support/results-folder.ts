@@ -1,7 +1,6 @@
 /** The entries of a results folder that each call writes again. A dated folder is new, and so replaces nothing. */
 import { readdir, readFile, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import * as z from 'zod';
 import { contentsOf, datedName, headOf, isRunLink, ownershipOf, removeLabFiles } from './lab-files.ts';
 import { parseJson } from './parse-json.ts';
 
@@ -66,9 +65,13 @@ const reports = [
 
 /** The files in which a call, a stage and a run record their exit code. */
 const records = [exitCodeFile, 'rules.json', 'api.json', 'results.json'];
-const outcome = z.object({ exitCode: z.int() });
-/** The exit code of a run or a stage counts expected failures too, but its reports do not. */
-const record = outcome.extend({ expectedFailures: outcome.nullish() });
+
+/** A schema would load its library at the start of every command. Any other content counts as a pass. */
+interface ExitRecord {
+  readonly exitCode?: unknown;
+  /** The exit code of a run or a stage counts expected failures too, but its reports do not. */
+  readonly expectedFailures?: ExitRecord | null;
+}
 
 /** Reports count as a pass unless the lab has recorded another exit code beside them. */
 async function mayShowPass(folder: string): Promise<boolean> {
@@ -79,8 +82,9 @@ async function mayShowPass(folder: string): Promise<boolean> {
   };
   const file = await ownFile(records);
   if (file === undefined) return (await ownFile(reports)) !== undefined;
-  const { data } = record.safeParse(parseJson(await readFile(file, 'utf8')));
-  return ((data?.expectedFailures ?? data)?.exitCode ?? 0) === 0;
+  const record = parseJson(await readFile(file, 'utf8')) as ExitRecord | null | undefined;
+  const exitCode = (record?.expectedFailures ?? record)?.exitCode;
+  return !Number.isInteger(exitCode) || exitCode === 0;
 }
 
 /** Removes the reports of a call or a stage unless they are known to show no pass. */

@@ -24,13 +24,16 @@ async function recorded<Output>(command: (cwd: string) => Promise<Output>) {
   return {
     ...output,
     modules,
-    ofParts: modules.filter((path) => /^(conformance|sim|teach|legacy)\//.test(path)),
+    libraries: urls.flatMap((url) => /\/node_modules\/([^/]+)/.exec(url)?.[1] ?? []),
+    ofParts: modules.filter((path) => /^(conformance|sim|teach)\//.test(path)),
   };
 }
 
 test('the help of verify loads none of the engine', async () => {
-  const { exitCode, modules } = await recorded((cwd) => raftLab(['verify', '--help'], cwd));
+  const { exitCode, modules, libraries } = await recorded((cwd) => raftLab(['verify', '--help'], cwd));
   expect(exitCode).toBe(0);
+  expect(libraries).toContain('commander');
+  expect(libraries).not.toContain('zod');
   expect(modules).toContain('cli/verify-options.ts');
   expect(modules.filter((path) => !/^(cli|support)\//.test(path)).length).toBeLessThan(15);
 });
