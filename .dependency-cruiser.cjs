@@ -44,7 +44,7 @@ const sublayers = {
   ],
   explain: ['diagram', 'story', 'marks'],
   results: ['report', 'run-store', 'serve'],
-  sim: ['world', 'clocked', 'cluster', 'reference', 'simulator', 'counterexamples', 'stages'],
+  sim: ['world', 'clocked', 'cluster', 'reference', 'simulator', 'stepped', 'counterexamples', 'stages'],
   teach: ['raftgo', 'sources', 'sim', 'stages', 'tutorial', 'web', 'grade'],
   'teach/sim': ['machine', 'guest', 'go', 'program', 'simulator'],
   'teach/web': ['runtime', 'playground', 'tutorial'],

@@ -7,7 +7,6 @@ import { hasSeparateClocks } from '../scenario/read-lines.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import type { VerifyOutcome } from '../stages/run-stages.ts';
 import type { Stage } from '../stages/stage.ts';
-import { noSeparateClocks } from '../stages/testbed/host.ts';
 import { readText } from '../support/read-text.ts';
 import { shellWord } from '../support/shell-word.ts';
 import { interruptSignal } from './interrupt.ts';
@@ -28,21 +27,10 @@ export async function readClocked(file: string): Promise<Scenario | undefined> {
   return hasSeparateClocks(text) ? parseScenario(text, { file }) : undefined;
 }
 
-/** @throws LabError if the node runs only in real time */
-export async function clockedTestbed(spec: NodeSpec, file: string): Promise<Testbed<Simulator>> {
-  const { buildVirtualTestbed } = await import('../prepare/build-testbed.ts');
-  const { reason, remedy } = noSeparateClocks;
+export async function clockedTestbed(spec: NodeSpec): Promise<Testbed<Simulator>> {
+  const { buildClockedTestbed } = await import('../prepare/build-testbed.ts');
   using interrupt = interruptSignal('stopping');
-  const service =
-    spec.program.kind === 'course'
-      ? await (await import('../teach/index.ts')).serviceTestbed(spec, interrupt.signal)
-      : undefined;
-  if (service !== undefined) return service;
-  return await buildVirtualTestbed(
-    spec,
-    { signal: interrupt.signal, logLine },
-    `${file} has "clocks separate", but ${reason}. ${remedy}`,
-  );
+  return await buildClockedTestbed(spec, { signal: interrupt.signal, logLine });
 }
 
 export async function runClockedFile(
@@ -60,7 +48,7 @@ export async function runClockedFile(
     run: (inner) => scenarioFileStage(testbed, inner, { file, scenario }),
   };
   return await showStages({ node }, [[stage]], context, {
-    title: `Running ${file} on ${describeNode(node.spec)}, in virtual time`,
+    title: `Running ${file} on ${describeNode(node.spec)}, with separate clocks`,
     rerun,
     afterPass: [],
     json,

@@ -145,7 +145,7 @@ async function replayScenario(file: string, options: ReplayOptions): Promise<num
   const scenario = await readClocked(file);
   if (scenario !== undefined) {
     const node = await recordedNode(file, await readNodeRecord(dirname(file)), options, logLine);
-    const testbed = await clockedTestbed(node, file);
+    const testbed = await clockedTestbed(node);
     using interrupt = interruptSignal('stopping');
     return (await runClockedFile({ file, scenario, testbed }, options, interrupt.signal)).exitCode;
   }

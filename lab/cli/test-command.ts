@@ -226,7 +226,7 @@ async function readFiles(
   for (const file of files) {
     const scenario = await readClocked(file);
     if (scenario === undefined) plans.push({ file, ...(await runOfFile(file, base, wanted.workload)) });
-    else plans.push({ file, scenario, testbed: (testbed ??= await clockedTestbed(spec, file)) });
+    else plans.push({ file, scenario, testbed: (testbed ??= await clockedTestbed(spec)) });
   }
   for (const each of plans) if ('plan' in each) reportOverridden(command, each, base);
   for (const { long } of testbed === undefined ? [] : givenOptions(command, oneClockFlags))

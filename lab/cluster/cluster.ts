@@ -8,6 +8,7 @@ import type { Endpoint } from '../adapters/endpoint.ts';
 import type { PeerEvents, PeerSimulator } from '../adapters/peers/peer-simulator.ts';
 import type { StoredData } from '../disks/file-damage.ts';
 import type { DiskRecording } from '../disks/recording.ts';
+import type { Stepper, Stepping } from '../disks/stepper.ts';
 import type { Damage, ExitExcuse, NodeId } from '../formats/history/history.ts';
 import type { MessageLine } from '../formats/history/messages.ts';
 import type { DiskFailure } from '../formats/plan/plan.ts';
@@ -98,6 +99,8 @@ export interface ClusterOptions {
    * fast (`docs/adr/0019-pooled-clusters-are-cheap-rather-than-fast.md`).
    */
   readonly isPooled?: boolean;
+  /** If set, each node runs under the recorder, and its bytes wait for the lab (`steppers`). The links carry nothing. */
+  readonly stepping?: Stepping;
   /** Whether the cluster is part of a control experiment, and so must not run one itself. */
   readonly isTrial?: boolean;
   /**
@@ -243,6 +246,8 @@ export interface Cluster extends AsyncDisposable {
   failDisk(node: NodeId, how: DiskFailure): Promise<void>;
   /** Returns the record of a node's file operations. Undefined unless the node runs on a recorded disk. */
   recording?(node: NodeId): DiskRecording | undefined;
+  /** Controls the clock and the connections of each node, if the cluster was created with `stepping`. */
+  readonly steppers?: ReadonlyMap<NodeId, Stepper> | undefined;
   /** Why no cluster of this node has a recording, if the recorder keeps the node from starting. */
   readonly recordingSkipped?: Skip | undefined;
   /** Suspends the node, with SIGSTOP to all its processes or with the cgroup freezer. */

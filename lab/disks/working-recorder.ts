@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buildProgram } from '../os/c-program.ts';
 import { RecordedDisk } from './recorded-disk.ts';
+import { recorderCommand } from './recorder-command.ts';
 
 /** Only ends a hang, so it is far above what a busy machine needs. */
 const runTimeoutMs = 60_000;
@@ -35,7 +36,8 @@ export async function runRecorded(
   const start = () => {
     using files = new DisposableStack();
     const ends = channel.recorderEnds.map(({ path, flags }) => files.adopt(openSync(path, flags), closeSync));
-    return spawn(program, [directory, '3', '4', ...argv], {
+    const [, ...options] = recorderCommand(program, { disk: [directory, '3', '4'] });
+    return spawn(program, [...options, ...argv], {
       cwd: directory,
       timeout: runTimeoutMs,
       killSignal: 'SIGKILL',

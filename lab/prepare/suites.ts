@@ -6,7 +6,7 @@ import { withSavedFailures } from '../stages/last-failure.ts';
 import type { StageGroups } from '../stages/run-stages.ts';
 import { resolveRequest, standardStages, type ResolvedRequest } from '../stages/standard-stages.ts';
 import type { StageRequest, Suite } from '../stages/suite.ts';
-import { ownCodeSimulator, type LocalTestbed } from '../stages/testbed/testbed.ts';
+import { clockFor, ownCodeSimulator, type LocalTestbed } from '../stages/testbed/testbed.ts';
 import type { Skip } from '../support/check-outcome.ts';
 
 const noCourse: Skip = {
@@ -21,7 +21,7 @@ const suites: readonly Suite<Simulator>[] = [
   { stages: ['api'], load: async () => (await import('../conformance/api/index.ts')).apiChecks },
   {
     stages: ['scenarios'],
-    isDefault: (testbed) => ownCodeSimulator(testbed) !== undefined,
+    isDefault: (testbed) => ownCodeSimulator(testbed) !== undefined || clockFor(testbed, { kind: 'separate-clocks' }) === 'real',
     load: async () => (await import('../sim/index.ts')).scenarios(),
   },
   {

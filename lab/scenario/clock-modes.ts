@@ -37,11 +37,9 @@ function whyOutOfBounds(action: Action): string | undefined {
   const ms = action.kind === 'wait' ? action.withinMs : 'ms' in action && action.ms;
   if (Number(ms) > runMsMax) return 'a clock runs for at most a minute per line';
   if (action.kind !== 'send') return undefined;
-  if (action.f === 'read')
-    return 'a correct node with a lease may serve a stale read while its clock is stopped; use "read KEY" without "try"';
   return action.bytes === undefined && action.count <= writesMax
     ? undefined
-    : `with separate clocks, a line sends at most ${writesMax} writes, and takes no size`;
+    : `with separate clocks, a line sends at most ${writesMax} requests, and takes no size`;
 }
 
 function clocksFor(action: Action): Settings['clocks'] | 'either' {

@@ -2,7 +2,7 @@
 import type { SuiteTests } from '../stages/suite.ts';
 import type { Simulate } from '../stages/testbed/node-kind.ts';
 import type { Simulator } from './simulator/simulator.ts';
-import type * as counterexamples from './stages/counterexample-stage.ts';
+import type * as scenarioFiles from './stages/scenario-file-stage.ts';
 
 export type { Simulator };
 
@@ -13,5 +13,5 @@ export const simulateReference: Simulate<Simulator> = async (...args) =>
   (await import('./stages/simulate-reference.ts')).simulateReference(...args);
 
 /** Runs a scenario file with separate clocks. */
-export const scenarioFileStage: typeof counterexamples.scenarioFileStage = async (...args) =>
-  (await import('./stages/counterexample-stage.ts')).scenarioFileStage(...args);
+export const scenarioFileStage: typeof scenarioFiles.scenarioFileStage = async (...args) =>
+  (await import('./stages/scenario-file-stage.ts')).scenarioFileStage(...args);

@@ -91,6 +91,8 @@ export interface StageResult<Evidence = unknown> {
   /** What the clusters of a stage that passed went through. `text` is for the reports. */
   readonly survived?: { readonly counts: Survived; readonly text: string } | undefined;
   readonly work?: SearchWork;
+  /** Why a pass of the whole command says less than usual, with the remedy. Its screen begins with this. */
+  readonly caveat?: string | undefined;
   /** Remarks on a stage that passed, such as a warning about low throughput. */
   readonly notes?: readonly string[] | undefined;
   /** For runs that passed: what none of them tested, and the lines that show how a YAML adapter can add it. */

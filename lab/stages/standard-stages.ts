@@ -13,7 +13,7 @@ import { clockFor, type LocalTestbed } from './testbed/testbed.ts';
 
 /** The stage `cluster` has the headline of its run instead. */
 const passShows: Readonly<Record<Exclude<StageName, 'cluster'>, string>> = {
-  scenarios: 'Simulated clusters came to no harm in situations that often expose bugs.',
+  scenarios: 'Clusters came to no harm in situations that often expose bugs.',
   api: 'The nodes gave the expected responses to the requests of a client.',
   conformance: 'One node among fake peers violated no rule of Raft in these test cases.',
   'crash-points': 'One node kept what it had acknowledged at each crash point that was tried.',

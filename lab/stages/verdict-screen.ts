@@ -49,12 +49,14 @@ export function passScreen(
   const unmet = stages.filter((stage) => exitCodeOf(stage) !== 0);
   const headline = verdictHeadline(verdict);
   const held = run ? heldIn(run) : [...new Set(stages.map(shownBy))].map((text) => unsaid(text, headline));
-  const avoidable = stages.filter((stage) => !unmet.includes(stage)).map(withAvoidableSkips);
+  const met = stages.filter((stage) => !unmet.includes(stage));
+  const avoidable = met.map(withAvoidableSkips);
   return {
     verdict: exitCode === 0 ? 'pass' : 'undecided',
     headline,
     rows: [
       ...skipRows(unmet),
+      ...met.map(({ caveat = '' }): Row => ['but', caveat]),
       ['node', node],
       ...held.map((text): Row => ['held', text]),
       ['survived', first === undefined ? '' : describeHappened(others.reduce(addSurvived, first))],

@@ -18,7 +18,7 @@ enum { PIPE_BYTES = 1 << 20, INHERITED_DESCRIPTORS_MAX = 64 };
 
 const volatile struct controls *controls;
 
-static int events;
+static int events = -1;
 static char queue[1 << 16];
 static size_t queued;
 
@@ -45,7 +45,7 @@ void close_other_descriptors(void) {
 }
 
 void send_events(void) {
-  for (size_t sent = 0; sent < queued;) {
+  for (size_t sent = 0; events >= 0 && sent < queued;) {
     ssize_t count = write(events, queue + sent, queued - sent);
     // The lab is gone. The kernel kills the program when the tracer exits.
     if (count < 0) _exit(1);

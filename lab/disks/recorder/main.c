@@ -1,11 +1,11 @@
-// Usage: recorder DIRECTORY EVENTS CONTROL PROGRAM [ARGUMENT...]
+// Usage: recorder [--disk DIRECTORY EVENTS CONTROL] [--step SOCKET] -- PROGRAM [ARGUMENT...]
 //
 // EVENTS is a pipe and CONTROL is a file. Each is given as a path, or as the number of an open descriptor.
 //
 // This process becomes PROGRAM, so the program's process ID, signals and exit code are the same as without
 // the recorder. The tracer is a detached process in its own session. If it were in the program's process
 // group, a pause of the program would stop the tracer too.
-#include "recorder.h"
+#include "stepping.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -24,26 +24,33 @@ static _Noreturn void fail(const char *what) {
   _exit(EXIT_RECORDER);
 }
 
-static _Noreturn void run_tracer(pid_t program, char **arguments, int to_program, int from_program) {
+// The words after each option, or NULL.
+struct options {
+  char **disk, **step;
+};
+
+static _Noreturn void run_tracer(pid_t program, struct options options, int to_program, int from_program) {
   // EXITKILL kills the program if the tracer dies. Without a tracer, its filtered calls would fail.
-  const long options = PTRACE_O_TRACESECCOMP | PTRACE_O_TRACESYSGOOD | PTRACE_O_EXITKILL |
+  const long flags = PTRACE_O_TRACESECCOMP | PTRACE_O_TRACESYSGOOD | PTRACE_O_EXITKILL |
                        PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACEEXEC;
   pid_t self = getpid();
   char byte;
   setsid();
   // The program runs as the same user. This denies it access to the tracer's memory and descriptors.
   prctl(PR_SET_DUMPABLE, 0, 0, 0, 0);
-  if (!set_directory(arguments[1])) fail(arguments[1]);
-  if (!open_events(arguments[2])) fail("cannot open the channel to the lab");
+  if (options.disk && !set_directory(options.disk[0])) fail(options.disk[0]);
+  if (options.disk && !open_events(options.disk[1])) fail("cannot open the channel to the lab");
   if (write(to_program, &self, sizeof self) < 0 || read(from_program, &byte, 1) != 1) _exit(EXIT_RECORDER);
-  if (ptrace(PTRACE_SEIZE, program, 0, options) != 0) fail("ptrace was refused");
+  if (ptrace(PTRACE_SEIZE, program, 0, flags) != 0) fail("ptrace was refused");
   if (write(to_program, "", 1) != 1) _exit(EXIT_RECORDER);
   close_other_descriptors();
-  trace();
+  // The program waits in its `exec` until the tracer is ready.
+  if (options.step && !begin_stepping(options.step[0])) _exit(EXIT_RECORDER);
+  trace(options.step != NULL);
 }
 
 // Starts the tracer, and returns when it has attached to this process.
-static void start_tracer(char **arguments) {
+static void start_tracer(struct options options) {
   int to_program[2], to_tracer[2];
   pid_t program = getpid(), tracer;
   char byte;
@@ -56,7 +63,7 @@ static void start_tracer(char **arguments) {
     if (grandchild < 0) fail("fork");
     if (grandchild > 0) _exit(0);
     close(to_tracer[1]);
-    run_tracer(program, arguments, to_program[1], to_tracer[0]);
+    run_tracer(program, options, to_program[1], to_tracer[0]);
   }
   waitpid(child, NULL, 0);
   close(to_program[1]);
@@ -66,19 +73,33 @@ static void start_tracer(char **arguments) {
   if (write(to_tracer[1], "", 1) != 1 || read(to_program[0], &byte, 1) != 1) _exit(EXIT_RECORDER);
 }
 
+// Takes an option with this many words from the front of the arguments.
+static char **take_option(char ***arguments, char **end, const char *name, int count) {
+  char **words = *arguments + 1;
+  if (end - words <= count || strcmp(**arguments, name) != 0) return NULL;
+  *arguments = words + count;
+  return words;
+}
+
 int main(int count, char **arguments) {
-  if (count < 5) {
-    fputs("usage: recorder DIRECTORY EVENTS CONTROL PROGRAM [ARGUMENT...]\n", stderr);
+  char **end = arguments++ + count;
+  struct options options;
+  options.disk = take_option(&arguments, end, "--disk", 3);
+  options.step = take_option(&arguments, end, "--step", 1);
+  char **program = take_option(&arguments, end, "--", 0), **disk = options.disk;
+  if (program == NULL) {
+    fputs("usage: recorder [--disk DIRECTORY EVENTS CONTROL] [--step SOCKET] -- PROGRAM [ARGUMENT...]\n", stderr);
     return EXIT_RECORDER;
   }
-  if (!open_controls(arguments[3])) fail("cannot open the channel to the lab");
-  if (!controls->is_bypassed) {
-    start_tracer(arguments);
-    if (!install_filter()) fail("the seccomp filter was refused");
+  if (disk && !open_controls(disk[2])) fail("cannot open the channel to the lab");
+  if (disk && controls->is_bypassed) options.disk = NULL;
+  if (options.disk || options.step) {
+    start_tracer(options);
+    if (!install_filter(options.disk != NULL, options.step != NULL)) fail("the seccomp filter was refused");
   }
   // The program must not inherit the channel.
-  if (arguments[2][0] != '/') close(atoi(arguments[2]));
-  execvp(arguments[4], arguments + 4);
-  fprintf(stderr, "cannot run %s: %s\n", arguments[4], strerror(errno));
+  if (disk && disk[1][0] != '/') close(atoi(disk[1]));
+  execvp(program[0], program);
+  fprintf(stderr, "cannot run %s: %s\n", program[0], strerror(errno));
   return EXIT_NOT_FOUND;
 }

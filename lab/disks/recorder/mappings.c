@@ -82,7 +82,7 @@ void watch_mapping(const struct call *call) {
   int fd = mapping == NULL ? -1 : open(call->file, O_RDONLY);
   if (fd < 0) {
     int64_t result;
-    if (read_result(call, &result))
+    if (read_result(call->thread, &result))
       report_unsupported("mapped more files for writing than the recorder can watch");
     return;
   }

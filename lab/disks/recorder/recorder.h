@@ -3,6 +3,8 @@
 // through ptrace. An event is reported before its call returns to the program. Flushes are reported but not
 // carried out, because the lab decides from the events which data is durable.
 //
+// It can also step the program's clock: see stepping.h.
+//
 // Requires Linux 5.3 or newer, on x86-64 or arm64.
 #pragma once
 #define _GNU_SOURCE
@@ -55,7 +57,10 @@ struct syscall {
   unsigned only_with; // If set, the call stops only if it has one of these flags.
 };
 
-bool install_filter(void);
+// In the filter's data, this marks an index into the table of waits.c.
+enum { WAIT_INDEX = 0x100 };
+
+bool install_filter(bool records, bool steps);
 const struct syscall *syscall_at(unsigned index);
 
 // Whole pages of a file.
@@ -68,6 +73,7 @@ struct range {
 struct call {
   struct call *next;
   pid_t thread;
+  unsigned filter_data;
   const struct syscall *syscall;
   uint64_t arguments[7]; // Counted from 1. Element 0 is always 0.
   enum { WAITING, BLOCKED, RUNNING, FLUSHING } state;
@@ -87,8 +93,10 @@ struct call {
 // thread.c: access to a stopped thread. Each function fails if the thread has been killed.
 
 bool read_entry(struct call *call);
-bool read_result(const struct call *call, int64_t *result);
-bool set_result(const struct call *call, int64_t result);
+bool read_result(pid_t thread, int64_t *result);
+bool set_result(pid_t thread, int64_t result, bool has_run);
+// Arguments count from 1.
+bool set_argument(pid_t thread, int argument, uint64_t value);
 bool read_memory(pid_t thread, uint64_t address, void *buffer, size_t length);
 bool read_string(pid_t thread, uint64_t address, char *buffer, size_t size);
 
@@ -178,4 +186,4 @@ bool is_fault_active(void);
 
 // tracer.c
 
-_Noreturn void trace(void);
+_Noreturn void trace(bool steps);

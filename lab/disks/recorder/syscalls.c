@@ -2,7 +2,7 @@
 //
 // `sync_file_range` is not among them, because it makes nothing durable: it writes no metadata and does not
 // flush the disk's cache. `dup` is not needed, because the tracer looks up a descriptor at each call.
-#include "recorder.h"
+#include "stepping.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -91,7 +91,7 @@ const struct syscall *syscall_at(unsigned index) {
   return &syscalls[index < LENGTH_OF(syscalls) ? index : 0];
 }
 
-static struct sock_filter filter[256];
+static struct sock_filter filter[512];
 static unsigned short filter_length;
 
 static void load(size_t offset) {
@@ -120,14 +120,26 @@ static void trace_syscall(unsigned index) {
   if (syscall->only_with) decide(SECCOMP_RET_ALLOW);
 }
 
-bool install_filter(void) {
+static void trace_wait(unsigned index) {
+  const struct wait *wait = wait_at(index);
+  only_if(BPF_JEQ, wait->number, wait->time ? 4 : 1);
+  if (wait->time) {
+    load_argument(wait->time);
+    only_if(BPF_JSET, ~0u, 1);
+  }
+  decide(SECCOMP_RET_TRACE | WAIT_INDEX | index);
+  if (wait->time) decide(SECCOMP_RET_ALLOW);
+}
+
+bool install_filter(bool records, bool steps) {
   load(offsetof(struct seccomp_data, arch));
   filter[filter_length++] =
       (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, NATIVE_ARCHITECTURE, 1, 0);
   decide(SECCOMP_RET_TRACE | 0);
   load(offsetof(struct seccomp_data, nr));
-  for (unsigned i = 1; i < LENGTH_OF(syscalls); i++) trace_syscall(i);
-  // A ring would change files without the tracer seeing it. The call fails as on an older kernel, and libuv
+  for (unsigned i = 0; steps && wait_at(i) != NULL; i++) trace_wait(i);
+  for (unsigned i = 1; records && i < LENGTH_OF(syscalls); i++) trace_syscall(i);
+  // A ring would change files, and wait, without the tracer seeing it. The call fails as on an older kernel, and libuv
   // then uses the calls above.
   only_if(BPF_JEQ, IO_URING_SETUP, 1);
   decide(SECCOMP_RET_ERRNO | ENOSYS);

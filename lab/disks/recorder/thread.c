@@ -30,35 +30,49 @@ static bool read_info(pid_t thread, struct syscall_info *info) {
 bool read_entry(struct call *call) {
   struct syscall_info info;
   if (!read_info(call->thread, &info)) return false;
+  call->filter_data = info.entry.filter_data;
   call->syscall = syscall_at(info.entry.filter_data);
   call->arguments[0] = 0;
   memcpy(call->arguments + 1, info.entry.arguments, sizeof info.entry.arguments);
   return true;
 }
 
-bool read_result(const struct call *call, int64_t *result) {
+bool read_result(pid_t thread, int64_t *result) {
   struct syscall_info info;
-  if (!read_info(call->thread, &info)) return false;
+  if (!read_info(thread, &info)) return false;
   *result = info.result;
   return true;
 }
 
 // If the call has not run yet, its number is set to -1, which makes the kernel skip it.
-bool set_result(const struct call *call, int64_t result) {
+bool set_result(pid_t thread, int64_t result, bool has_run) {
   struct user_regs_struct registers;
   struct iovec general = {&registers, sizeof registers};
-  if (ptrace(PTRACE_GETREGSET, call->thread, NT_PRSTATUS, &general) != 0) return false;
+  if (ptrace(PTRACE_GETREGSET, thread, NT_PRSTATUS, &general) != 0) return false;
 #if defined(__x86_64__)
   registers.rax = result;
-  if (!call->has_run) registers.orig_rax = -1;
+  if (!has_run) registers.orig_rax = -1;
 #else
   registers.regs[0] = result;
   int none = -1;
   struct iovec number = {&none, sizeof none};
-  if (!call->has_run && ptrace(PTRACE_SETREGSET, call->thread, NT_ARM_SYSTEM_CALL, &number) != 0)
+  if (!has_run && ptrace(PTRACE_SETREGSET, thread, NT_ARM_SYSTEM_CALL, &number) != 0)
     return false;
 #endif
-  return ptrace(PTRACE_SETREGSET, call->thread, NT_PRSTATUS, &general) == 0;
+  return ptrace(PTRACE_SETREGSET, thread, NT_PRSTATUS, &general) == 0;
+}
+
+bool set_argument(pid_t thread, int argument, uint64_t value) {
+  struct user_regs_struct registers;
+  struct iovec general = {&registers, sizeof registers};
+  if (ptrace(PTRACE_GETREGSET, thread, NT_PRSTATUS, &general) != 0) return false;
+#if defined(__x86_64__)
+  unsigned long long *arguments[] = {&registers.rdi, &registers.rsi, &registers.rdx, &registers.r10, &registers.r8, &registers.r9};
+  *arguments[argument - 1] = value;
+#else
+  registers.regs[argument - 1] = value;
+#endif
+  return ptrace(PTRACE_SETREGSET, thread, NT_PRSTATUS, &general) == 0;
 }
 
 // Docker's default seccomp profile does not allow `process_vm_readv` in every version, so this uses ptrace.

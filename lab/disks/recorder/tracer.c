@@ -1,7 +1,7 @@
 // The tracer's main loop. It lets only one call change the directory at a time, so that the events have the
 // order in which the changes took effect. Each change is reported between a "begin" and an "end" event. If
 // "end" is missing, the thread was killed during the call, and the change may have happened in part.
-#include "recorder.h"
+#include "stepping.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -46,7 +46,7 @@ static void release(struct call *call) {
 }
 
 static void refuse(struct call *call, int error) {
-  set_result(call, -error);
+  set_result(call->thread, -error, call->has_run);
   release(call);
 }
 
@@ -59,7 +59,7 @@ static void begin_flush(struct call *call) {
 static void end_flush(struct call *call) {
   // read_result and set_result fail if the thread has been killed. Its flush must then have no effect.
   int64_t result;
-  if (call->has_run ? read_result(call, &result) : set_result(call, -call->flush_error))
+  if (call->has_run ? read_result(call->thread, &result) : set_result(call->thread, -call->flush_error, call->has_run))
     report_flush(call, "flush", call->thread);
   release(call);
 }
@@ -132,7 +132,7 @@ static void refuse_if_changing(const struct call *call) {
   uint64_t flags;
   uint64_t address = call->arguments[call->syscall->flags];
   if (!read_memory(call->thread, address, &flags, sizeof flags) || flags & CHANGING_OPEN)
-    set_result(call, -ENOSYS);
+    set_result(call->thread, -ENOSYS, call->has_run);
 }
 
 static void on_entry(pid_t thread) {
@@ -142,6 +142,10 @@ static void on_entry(pid_t thread) {
   if (!read_entry(&entry)) {
     // Any error other than a killed thread means that the kernel is too old.
     if (errno != ESRCH) _exit(1);
+    return;
+  }
+  if (entry.filter_data & WAIT_INDEX) {
+    on_wait_entry(&entry, wait_at(entry.filter_data & ~WAIT_INDEX));
     return;
   }
   enum kind kind = entry.syscall->kind;
@@ -162,21 +166,24 @@ static void on_entry(pid_t thread) {
 static void on_return(struct call *call) {
   int64_t result;
   end_shortening(call);
-  if (!read_result(call, &result)) return;
+  if (!read_result(call->thread, &result)) return;
   call->has_run = true;
   if (result >= 0) report_change(call, result);
   // If the thread has been killed meanwhile, its files may have been closed before they were examined.
-  if (!read_result(call, &result)) return;
+  if (!read_result(call->thread, &result)) return;
   report((struct event){.kind = "end"});
   running = NULL;
   if (call->flush != NULL) proceed_unless_faulty(call);
   else release(call);
 }
 
-static void on_status(pid_t thread, int status) {
+static void on_status(pid_t thread, int status, bool steps) {
   int signal = WSTOPSIG(status), event = status >> 16;
   struct call *call = *link_to(thread);
-  if (call != NULL && WIFSTOPPED(status) && signal == (SIGTRAP | 0x80)) {
+  bool is_return = WIFSTOPPED(status) && signal == (SIGTRAP | 0x80);
+  if (steps) track_status(thread, status);
+  if (steps && is_return && on_wait_return(thread)) return;
+  if (call != NULL && is_return) {
     on_return(call);
     return;
   }
@@ -208,15 +215,17 @@ static bool advance(void) {
   return is_holding;
 }
 
-void trace(void) {
+void trace(bool steps) {
   sigset_t child_signal;
   sigemptyset(&child_signal);
   sigaddset(&child_signal, SIGCHLD);
   sigprocmask(SIG_BLOCK, &child_signal, NULL);
   for (;;) {
     int status;
-    pid_t thread = waitpid(-1, &status, __WALL | (advance() ? WNOHANG : 0));
-    if (thread > 0) on_status(thread, status);
+    bool is_holding = advance();
+    pid_t thread = waitpid(-1, &status, __WALL | (is_holding || steps ? WNOHANG : 0));
+    if (thread > 0) on_status(thread, status, steps);
+    else if (thread == 0 && steps) step(is_holding);
     else if (thread == 0) sigtimedwait(&child_signal, NULL, &poll_interval);
     else if (errno == ECHILD) break;
   }

@@ -24,6 +24,8 @@ import { startRoutedContainers, type NodeIdentity } from './routed-containers.ts
 import type { DockerTopology, TopologySetting } from './topology.ts';
 import { transparentTopology } from './transparent-topology.ts';
 import { needsTransparentLinks } from '../../adapters/addressing.ts';
+import { removeRunDirectory, runDirectoryOf } from '../../os/run-directory.ts';
+import { createSteppers } from '../supervisor/steppers.ts';
 
 type EngineInfo = EngineCpus & EngineSystem & { readonly SecurityOptions?: string[] };
 
@@ -66,6 +68,10 @@ export async function createContainerCluster(
   const watchdog = resources.use(await Watchdog.start());
   const remover = siblingModule(import.meta.url, './remove-labelled');
   const release = watchdog.guard({ kind: 'command', argv: [process.execPath, remover, runId] });
+  if (options.stepping !== undefined) {
+    watchdog.guard({ kind: 'directory', path: runDirectoryOf(runId) });
+    resources.defer(() => removeRunDirectory(runDirectoryOf(runId)));
+  }
   try {
     const proxyLog = resources.use(new NodeLog(options, 'toxiproxy'));
     const setting = { engine, system, options, proxyImage: proxy.image, proxyLog, watchdog, resources };
@@ -85,6 +91,7 @@ export async function createContainerCluster(
     const cluster = new SupervisedCluster({
       ...containers,
       kind: 'docker',
+      steppers: await createSteppers(options, (id) => topology.addressesOf(id), resources),
       options,
       token: randomBytes(16).toString('hex'),
       links,

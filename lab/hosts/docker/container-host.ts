@@ -149,6 +149,7 @@ export class ContainerHost implements NodeHost {
     }
     this.#hasInitialData = true;
     if (disk instanceof RecordedDisk) await disk.beginIncarnation();
+    this.#options.stepper?.beginIncarnation();
   }
 
   async #abandonInit(): Promise<void> {

@@ -3,7 +3,6 @@ import { posix } from 'node:path';
 import type Docker from 'dockerode';
 import type { MountSettings } from 'dockerode';
 import { LoopDisk } from '../../disks/loop-disk.ts';
-import { RecordedDisk } from '../../disks/recorded-disk.ts';
 import { initPath, type NodeCommand } from './container-init.ts';
 import type { OutputSink } from './container-output.ts';
 import { LabContainer } from './lab-container.ts';
@@ -11,8 +10,8 @@ import { fileLimit, cpuLimit, type EngineCpus } from './limits.ts';
 import type { MountedFolder } from './mounted-folder.ts';
 import { bindOf, dataDirectory, followingMountOf } from './node-volume.ts';
 import type { DockerTopology } from './topology.ts';
-import { recorderInContainer } from './volume-disks.ts';
 import type { HostedNode } from '../supervisor/member.ts';
+import { containedRecorder } from './contained-recorder.ts';
 
 export interface NodeContainerOptions extends HostedNode {
   readonly engine: Docker;
@@ -58,10 +57,10 @@ export async function containerOfInit(
 
 /** Returns the complete command line and the variables for the node's next start. */
 export async function commandOf(options: NodeContainerOptions): Promise<NodeCommand> {
-  const { engine, image, folder, disk } = options;
+  const { engine, image, folder } = options;
   const { arguments: more, environment, startsInData } = options.launch();
   const command = [...options.command, ...more];
-  const prefix = disk instanceof RecordedDisk ? recorderInContainer(disk).prefix : [];
+  const { prefix } = containedRecorder(options);
   const started = (
     [program = '', ...rest]: readonly string[],
     home: string,
@@ -87,12 +86,12 @@ export async function commandOf(options: NodeContainerOptions): Promise<NodeComm
 
 /** The container needs no Testcontainers wait strategy, because the lab itself polls `GET /status`. */
 function baseContainer(options: NodeContainerOptions, output: OutputSink): LabContainer {
-  const { engine, image, name, labels, topology, cpus, folder, disk } = options;
+  const { engine, image, name, labels, topology, cpus, folder } = options;
   const container = topology
     .connect(new LabContainer(engine, image, output), options)
     .withName(name)
     .withLabels(labels)
     .withHostConfig({ ...cpuLimit(cpus), ...fileLimit })
-    .withBinds(disk instanceof RecordedDisk ? recorderInContainer(disk).binds : []);
+    .withBinds(containedRecorder(options).binds);
   return folder === undefined ? container : container.withFolder(folder);
 }

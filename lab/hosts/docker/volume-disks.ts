@@ -5,20 +5,17 @@ import type Docker from 'dockerode';
 import type { NodeId } from '../../formats/history/history.ts';
 import { isStatic } from '../../os/c-program.ts';
 import type { ClusterOptions } from '../../cluster/cluster.ts';
-import { controlFile, eventsFile } from '../../disks/channel.ts';
 import { mountDisks, type NodeDisks } from '../../disks/disk.ts';
 import { LoopDisk, localShell, type RootShell } from '../../disks/loop-disk.ts';
 import { RecordedDisk } from '../../disks/recorded-disk.ts';
 import { workingRecorder } from '../../disks/working-recorder.ts';
 import { isRoot } from '../../os/sandbox-user.ts';
 import { openEngineShell } from './engine-shell.ts';
-import { dataDirectory, makeDirectoryScript } from './node-volume.ts';
+import { makeDirectoryScript } from './node-volume.ts';
 
 /** Volumes with this label have to be unmounted before they can be removed. */
 const diskLabel = 'raft-lab.disk';
 
-/** The folder in which a container sees the recorder and its channel. */
-const recorderFolder = '/.raft-lab';
 
 /** The directory of each node's volume, on the engine's machine. */
 type DiskVolumes = readonly (readonly [node: NodeId, directory: string])[];
@@ -87,19 +84,6 @@ export async function loopDisksOver(
   return new Map(
     volumes.map(([node, volume]) => [node, new LoopDisk(shell, volume, join(dirname(volume), 'disk'))]),
   );
-}
-
-/** Returns the mounts for a container with a recorded disk, and the words to put before its command. */
-export function recorderInContainer({ options }: RecordedDisk): { binds: string[]; prefix: string[] } {
-  const inside = (name: string): string => `${recorderFolder}/${name}`;
-  const channel = [eventsFile, controlFile];
-  return {
-    binds: [
-      `${options.program}:${inside('recorder')}:ro`,
-      ...channel.map((name) => `${join(options.channelFolder, name)}:${inside(name)}:ro`),
-    ],
-    prefix: [inside('recorder'), dataDirectory, ...channel.map(inside)],
-  };
 }
 
 /**

@@ -22,6 +22,7 @@ import { processHost } from './process-host.ts';
 import { createProcessNetwork } from './process-network.ts';
 import { Infrastructure } from './infrastructure.ts';
 import { dataDirectoryIn, removeRunDirectory, runDirectoryOf } from '../../os/run-directory.ts';
+import { createSteppers } from '../supervisor/steppers.ts';
 
 /**
  * Creates a cluster of child processes. Each node runs in its own Unix session, and its
@@ -98,6 +99,7 @@ async function prepare(
     ...network,
     proxy: proxy === undefined ? undefined : { name: 'built-in' },
     disks: await processDisks(options, runDirectory, user, spawn),
+    steppers: await createSteppers(options, addressesOf, building, user),
     inherited: sandbox === undefined ? process.env : sandboxEnvironment(sandbox),
     addressesOf: (id) => ({ ...addressesOf(id), data: dataDirectoryOf(id) }),
     hostOf(hosted) {

@@ -47,7 +47,7 @@ export interface ProcessHostOptions extends HostedNode {
 
 /** Runs a node as a process tree: its command and all descendants. */
 export function processHost(options: ProcessHostOptions): NodeHost {
-  const { dataDirectory, disk } = options;
+  const { dataDirectory, disk, stepper } = options;
   const node = { hasServed: false };
   let isEmpty = true;
   let started: Command | undefined;
@@ -61,7 +61,8 @@ export function processHost(options: ProcessHostOptions): NodeHost {
       started = command;
       await requireDirectory(command);
       const recorder = recorded && { ...recorded.options, channel: await recorded.beginIncarnation() };
-      const spawned = await spawnCommand({ ...command, recorder });
+      stepper?.beginIncarnation();
+      const spawned = await spawnCommand({ ...command, recorder, stepper: stepper?.options });
       session = spawned.root.pid;
       return new ProcessIncarnation(options, command, spawned, node);
     },

@@ -8,6 +8,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { hasLinuxFacilities, requireLinux } from '../../support/linux-facilities.ts';
 import type { Channel } from '../../disks/channel.ts';
+import { recorderCommand } from '../../disks/recorder-command.ts';
+import type { StepperOptions } from '../../disks/stepper.ts';
 import type { NodeEnd } from '../supervisor/node-host.ts';
 import { namespaceRemedy } from './namespaces/prerequisites.ts';
 import { openOutputPipe } from './output-pipe.ts';
@@ -49,6 +51,8 @@ export interface Command {
   readonly recorder?:
     | { readonly program: string; readonly directory: string; readonly channel: Channel }
     | undefined;
+  /** If set, the command runs under this recorder, which steps its clock. */
+  readonly stepper?: Pick<StepperOptions, 'program' | 'socketPath'> | undefined;
   /** The named pipe that becomes the command's standard output and standard error. By default they are sockets. */
   readonly outputPipe?: string | undefined;
   /** By default, the command is a child of the lab's own process. */
@@ -146,7 +150,7 @@ function requestFor(command: Command, tag: number): SpawnRequest {
 }
 
 function wrap(command: Command, tag: number): string[] {
-  const { argv, directory, environment, sandbox, hostsFile, entry = [], recorder } = command;
+  const { argv, directory, environment, sandbox, hostsFile, entry = [], recorder, stepper } = command;
   const script = [
     ...(hasLinuxFacilities() ? [tagCommand(tag), killedFirst] : []),
     ...(hostsFile === undefined ? [] : ['mount --bind "$1" /etc/hosts || exit', 'shift']),
@@ -170,7 +174,10 @@ function wrap(command: Command, tag: number): string[] {
   ];
   // The recorder starts before the shell sets the tag, so its tracer is not part of the node's process tree, nor inside a
   // sandbox. The tracer exits by itself after the node's last process. Its channel is on descriptors 4 and 5.
-  const recording = recorder === undefined ? [] : [recorder.program, recorder.directory, '4', '5'];
+  const recording = recorderCommand((recorder ?? stepper)?.program ?? '', {
+    disk: recorder && [recorder.directory, '4', '5'],
+    socketPath: stepper?.socketPath,
+  });
   // Only root may mount. Any other user becomes root in a new user namespace, which allows the mount but does
   // not change that user's file permissions.
   const asRoot = isRoot() ? [] : ['--map-root-user'];

@@ -11,6 +11,7 @@ import type { AccessPath, Cluster, ClusterOptions, NodeExit } from '../../cluste
 import { validExcuse } from '../../cluster/exits.ts';
 import type { Disk, NodeDisks } from '../../disks/disk.ts';
 import { RecordedDisk } from '../../disks/recorded-disk.ts';
+import type { Stepper } from '../../disks/stepper.ts';
 import type { ExitExcuse, NodeId } from '../../formats/history/history.ts';
 import { contractGuarantees, type Guarantees } from '../../formats/history/guarantees.ts';
 import type { Links } from '../../network/links.ts';
@@ -42,6 +43,7 @@ export interface HostedNode {
   readonly hosts: readonly (readonly [node: NodeId, host: string])[] | undefined;
   /** The disk of the node's directory, if power cuts are supported. */
   readonly disk: Disk | undefined;
+  readonly stepper?: Stepper | undefined;
   readonly log: NodeLog;
 }
 
@@ -59,6 +61,7 @@ export interface MemberParts {
   readonly options: ClusterOptions;
   readonly token: string;
   readonly disks: NodeDisks;
+  readonly steppers?: Cluster['steppers'];
   readonly shortages: ShortageWatch;
   readonly links: Links & LinkGate;
   readonly peerBytesSent: Cluster['peerBytesSent'];
@@ -91,8 +94,13 @@ export function createMember(id: NodeId, parts: MemberParts, shared: SharedByMem
   const { adapter, voters } = options;
   const { joins, names, resources, printListeners, installListeners } = shared;
   const hasFakePeers = options.alone !== undefined;
+  const stepper = parts.steppers?.get(id);
+  const dialOf = (via: LabAccess): Dial | undefined =>
+    stepper === undefined
+      ? parts.dialOf?.(id, via)
+      : () => stepper.dialAsClient(via === 'clients' || via === 'observer' ? 'listenClient' : 'listenPeer');
   const httpAt = (via: LabAccess, tls?: TlsOptions): HttpEndpoint =>
-    resources.use(new HttpEndpoint(originOf(id, via), tls, parts.dialOf?.(id, via)));
+    resources.use(new HttpEndpoint(originOf(id, via), tls, dialOf(via)));
   const exec: Exec = (argv, timeoutMs) =>
     host.exec?.(argv, timeoutMs) ?? Promise.reject(new Error(`${id} cannot run commands`));
   const portsAt = (via: AccessPath) => ({
@@ -117,7 +125,8 @@ export function createMember(id: NodeId, parts: MemberParts, shared: SharedByMem
   const addresses = parts.addressesOf(id);
   const settings = (): LaunchSettings => {
     const membership = joins?.launchMembershipOf(id) ?? initialMembership(id, voters);
-    return settingsOf(id, options, token, {
+    const snapshotEntries = stepper?.snapshotEntries ?? options.snapshotEntries;
+    return settingsOf(id, { ...options, snapshotEntries }, token, {
       ...addresses,
       names,
       isFirstStart: supervisor.isEmpty,
@@ -130,7 +139,7 @@ export function createMember(id: NodeId, parts: MemberParts, shared: SharedByMem
   // be valid on every node.
   const hosts = adapter && hostsOf(addresses.peers);
   const disk = parts.disks.disks.get(id);
-  const host: NodeHost = hostOf({ id, launch, initialData, hosts, disk, log });
+  const host: NodeHost = hostOf({ id, launch, initialData, hosts, disk, stepper, log });
   const standing: NodeStanding = {
     isExcused({ exit }) {
       const excuse = joins?.excuseOf(id);

@@ -160,7 +160,7 @@ export class RecorderControl {
    * rebuild cannot keep, such as an inode number. The trial has its own cluster, so that no peer sees it.
    */
   async #rejectsRebuilt(): Promise<boolean> {
-    const { runId, firstPort: _taken, ...options } = this.#options;
+    const { runId, firstPort: _taken, stepping: _unattended, ...options } = this.#options;
     const node = options.alone ?? options.voters[0] ?? '';
     await using stack = new AsyncDisposableStack();
     const logDirectory = await mkdtemp(join(tmpdir(), 'raft-lab-trial-'));

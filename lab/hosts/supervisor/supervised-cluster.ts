@@ -67,6 +67,7 @@ export class SupervisedCluster implements Cluster {
   readonly captureSkipped: Cluster['captureSkipped'];
   readonly shortages: NonNullable<Cluster['shortages']>;
   readonly token: string;
+  readonly steppers: Cluster['steppers'];
   readonly hasAdapter: boolean;
   readonly inMemory: boolean;
   readonly guarantees: Guarantees;
@@ -135,6 +136,7 @@ export class SupervisedCluster implements Cluster {
     this.nodes = options.nodes;
     this.#voters = voters;
     this.token = token;
+    this.steppers = parts.steppers;
     this.#disks = parts.disks;
     this.#control = new RecorderControl(options, parts.create);
     this.links = links;

@@ -23,6 +23,10 @@ export interface ClockedCluster {
   readonly api: ServiceApi | undefined;
   /** Whether `takeApplied` returns every command that a node applies, so that reading would show nothing more. */
   readonly reportsCommands: boolean;
+  /** Set if only reads show what a node has applied. Each node then leads in turn at the end, and is read. */
+  readonly hidesState?: true;
+  /** The nodes' longest election timeout, if they take it from the lab. */
+  readonly electionMsMax?: number;
   /** The first time that a node ended by itself. */
   readonly crash: Crash | undefined;
   /** The first limit that a node exceeded. */

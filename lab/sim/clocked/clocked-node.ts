@@ -1,6 +1,7 @@
 /** A node with its own clock, as its clients see it. */
 import type { EndpointRequest, EndpointResponse } from '../../adapters/endpoint.ts';
 import { statusSchema, type NodeId, type Status } from '../../formats/history/history.ts';
+import { outcomeOfProblem } from '../../run/client/outcome.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
 import type { SteppedClock, SteppedNode } from './clocked-cluster.ts';
@@ -97,18 +98,18 @@ export class ClockedNode {
       { method: 'PUT', path: `/registers/${key}`, headers: this.#headers, body },
       (response) => {
         if (response?.status === 200) write.outcome = 'acknowledged';
-        else write.outcome = response?.status === 503 ? 'rejected' : 'unknown';
+        else write.outcome = response?.status === 503 && outcomeOfProblem(response).type === 'fail' ? 'rejected' : 'unknown';
         if (write.outcome === 'acknowledged') this.#acknowledged.push(write);
       },
     );
     return write;
   }
 
-  /** Calls `onRead` only if the read succeeds. */
-  async read(key: string, onRead: (value: unknown) => void): Promise<void> {
+  /** @param onEnd gets no result if the read has not succeeded */
+  async read(key: string, onEnd: (result?: { readonly value: unknown }) => void): Promise<void> {
     await this.request({ method: 'GET', path: `/registers/${key}` }, (response) => {
       const { value }: { value?: unknown } = parseJson(response?.body ?? '') ?? {};
-      if (response?.status === 200) onRead(value);
+      onEnd(response?.status === 200 ? { value } : undefined);
     });
   }
 

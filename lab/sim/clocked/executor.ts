@@ -11,6 +11,7 @@ import type { Scenario } from '../../scenario/scenario.ts';
 import { startMsMax } from '../world/timeouts.ts';
 import { clerksId } from './clerks/clerk-call.ts';
 import { Clerks } from './clerks/clerks.ts';
+import { ClockLags } from './clock-lags.ts';
 import type { ClockedCluster, OpaqueCall, OpaqueMessage } from './clocked-cluster.ts';
 import { ClockedNode, type ClockedWrite } from './clocked-node.ts';
 import { crashHarm, SafetyMonitor, type EarlyEnd } from './harm.ts';
@@ -41,6 +42,10 @@ export class ClockedExecutor {
   features: readonly string[] = [];
   /** The highest term in which a node was seen to lead. */
   ledTerm = 0;
+  /** The highest term in which any node was seen. */
+  highestTerm = 0;
+  /** Kept only if a line reads. */
+  readonly lags: ClockLags<ClockedNode> | undefined;
   readonly #monitor = new SafetyMonitor();
   /** The states that the monitor has yet to see, in the order in which the nodes reported them. */
   readonly #applied: AppliedState[] = [];
@@ -55,6 +60,8 @@ export class ClockedExecutor {
       new ClockedNode(cluster.node(id), cluster.token, (status) => this.#seeStatus(id, status));
     this.nodes = numberedNodes(scenario.nodes).map(clocked);
     this.clerks = cluster.api && new Clerks(clocked(clerksId), cluster.api, scenario, this.isolated);
+    const hasReads = scenario.actions.some((action) => 'f' in action && action.f === 'read');
+    this.lags = hasReads ? new ClockLags(this.nodes) : undefined;
     cluster.intercept({
       sent: (message) => this.#take(message),
       abandoned: (call) => this.#endHandler(call),
@@ -107,7 +114,10 @@ export class ClockedExecutor {
 
   /** Yields the time that has passed before each tick, until the limit or the end of the run. */
   *ticks(limitMs: number): Generator<number> {
-    for (let ms = 0; ms < limitMs && this.ending() === undefined; ms += tickMs) yield ms;
+    for (let ms = 0; ms < limitMs && this.ending() === undefined; ms += tickMs) {
+      this.lags?.sample();
+      yield ms;
+    }
   }
 
   node(id: NodeId): ClockedNode {
@@ -177,6 +187,7 @@ export class ClockedExecutor {
   #seeStatus(node: NodeId, status: Status): void {
     const { role, term, appliedIndex: index = 0, appliedHash: hash, snapshotIndex = 0 } = status;
     this.features = status.features;
+    this.highestTerm = Math.max(this.highestTerm, term);
     this.hasCompacted ||=
       this.clerks === undefined ? snapshotIndex > 0 : status.features.includes('snapshot');
     if (index > 0 && hash !== undefined)

@@ -69,12 +69,14 @@ export interface RecordedWrite {
   /** The writes of the same key that had been acknowledged when this one was sent. */
   readonly replaces: readonly RecordedWrite[];
   outcome: 'open' | 'acknowledged' | 'rejected' | 'unknown';
+  /** The node whose read has first returned the value. */
+  seenAt?: NodeId;
 }
 
 interface Read {
   readonly node: NodeId;
   readonly value: unknown;
-  /** Of the writes that had been acknowledged when the read was sent, the one that was sent last. */
+  /** Of the writes that had been acknowledged or read when the read was sent, the one that was sent last. */
   readonly latest: RecordedWrite | undefined;
 }
 
@@ -89,6 +91,12 @@ export function harmOfRead(
   const write = sources[0] ?? latest;
   if (write === undefined || sources.some(({ outcome }) => outcome !== 'rejected')) return undefined;
   const isLost = write === latest;
+  if (isLost && write.outcome !== 'acknowledged')
+    return {
+      kind: 'different-commands',
+      seen: `A read at ${write.seenAt} has found the write of ${write.key}, but a later read at ${node} misses it.`,
+      witness: { node, key: write.key },
+    };
   return {
     kind: isLost ? 'lost-write' : 'different-commands',
     seen: `${write.node.id} has ${write.outcome} the write of ${write.key}, but a later read ${isLost ? 'misses' : 'finds'} it.`,

@@ -6,7 +6,7 @@ import type { Nodes } from '../../scenario/line.ts';
 import { tickMs, type ClockedExecutor } from './executor.ts';
 import type { ClockedNode } from './clocked-node.ts';
 import { runUntil } from './healed.ts';
-import { converge, performOperation, readBack } from './operations.ts';
+import { converge, performOperation, readAtEachLeader, readBack, sendReads } from './operations.ts';
 import { Turn } from './turn.ts';
 import { waitFor, waitForLeader } from './waits.ts';
 import { callNode } from './clerks/call-node.ts';
@@ -122,7 +122,8 @@ export class LineRunner {
       case 'converge':
         if (clerks !== undefined) return serveClerks(executor, clerks);
         if (!(await converge(executor))) return false;
-        if (!executor.cluster.reportsCommands) await readBack(executor);
+        if (executor.cluster.hidesState === true) await readAtEachLeader(executor);
+        else if (!executor.cluster.reportsCommands) await readBack(executor);
         return true;
       default:
         throw new TypeError(`${action.kind} needs one clock`);
@@ -143,6 +144,7 @@ export class LineRunner {
   }
 
   async #send(node: ClockedNode, action: ActionOf<'send'>): Promise<boolean> {
+    if (action.f === 'read') return sendReads(this.#executor, node, action);
     for (let sent = 0; sent < action.count; sent += 1) await this.#executor.write(node, action);
     return this.#executor.writes.slice(-action.count).every(({ outcome }) => outcome !== 'rejected');
   }

@@ -5,6 +5,7 @@ import type { ClockedExecutor } from './executor.ts';
 import type { ClockedNode, ClockedWrite } from './clocked-node.ts';
 import { harmOfRead } from './harm.ts';
 import { demand, runUntil, tick } from './healed.ts';
+import { Turn } from './turn.ts';
 
 /** Many round trips, so that a slow operation is seldom sent twice, but far below the limit of a stall. */
 const retryMs = 500;
@@ -42,6 +43,7 @@ export async function performOperation(
 ): Promise<boolean> {
   const { f, key = '', at } = operation;
   if (f === 'read' && !(await converge(executor))) return false;
+  if (f === 'read') await outlastLeases(executor);
   const writes: ClockedWrite[] = [];
   const served = new Set<ClockedNode>();
   const isServed = async (ms: number): Promise<boolean> => {
@@ -49,7 +51,7 @@ export async function performOperation(
     const unserved = targets().filter((node) => !served.has(node));
     for (const node of ms % retryMs === 0 ? unserved : [])
       if (f === 'write') writes.push(await executor.write(node, operation));
-      else await read(executor, node, key, () => served.add(node));
+      else await read(executor, node, key, (hasSucceeded) => hasSucceeded && served.add(node));
     return served.size > 0 && unserved.length === 0;
   };
   // A follower may refuse every request.
@@ -64,17 +66,55 @@ export async function readBack(executor: ClockedExecutor): Promise<boolean> {
     writes.flatMap(({ outcome, key }) => (outcome === 'acknowledged' || outcome === 'rejected' ? key : [])),
   );
   if (leader !== undefined)
-    for (const key of unread) await read(executor, leader, key, () => unread.delete(key));
+    for (const key of unread) await read(executor, leader, key, (hasSucceeded) => hasSucceeded && unread.delete(key));
   for (const _ of executor.ticks(readBackMs)) if (unread.size > 0) await tick(executor);
   return unread.size === 0;
 }
 
-/** A lease outlasts its term on a stopped clock, so a read is evidence only after `converge`. */
-function read(executor: ClockedExecutor, node: ClockedNode, key: string, onRead: () => void): Promise<void> {
-  const latest = executor.writesOf(key).findLast(({ outcome }) => outcome === 'acknowledged');
-  return node.read(key, (value) => {
-    const harm = harmOfRead({ node: node.id, value, latest }, executor.writesOf(key));
+/** Makes each connected node the leader in turn, and reads all keys there. Call it after `converge`. */
+export async function readAtEachLeader(executor: ClockedExecutor): Promise<void> {
+  const { connected, leader } = executor;
+  // The first comes again at the end, so that it too must have all that the others have shown.
+  for (const node of [leader ?? [], connected.filter((each) => each !== leader), leader ?? []].flat()) {
+    const peers = connected.filter((peer) => peer !== node);
+    for (const each of connected) await each.refresh();
+    const turn = new Turn(executor, node, peers);
+    if (executor.ending() !== undefined || !(await turn.elect())) continue;
+    // This commits the earlier entries even without a no-op, and shows that no lease has outlasted its term.
+    await executor.write(node);
+    if (!(await turn.commit())) continue;
+    const unread = new Set(executor.writes.map(({ key }) => key));
+    for (const key of unread) await read(executor, node, key, () => unread.delete(key));
+    await turn.serve(() => unread.size === 0);
+    await turn.catchUp();
+  }
+}
+
+/** Executes a line that sends reads, and does not wait. By default, they are of the latest acknowledged write. */
+export async function sendReads(executor: ClockedExecutor, node: ClockedNode, action: ActionOf<'send'>): Promise<boolean> {
+  const { key = executor.writes.findLast(({ outcome }) => outcome === 'acknowledged')?.key } = action;
+  if (key === undefined) return false;
+  await outlastLeases(executor);
+  for (let sent = 0; sent < action.count; sent++) await read(executor, node, key, () => undefined);
+  return true;
+}
+
+/** Lets the clock of each leader that may have been deposed catch up (`clock-lags.ts`). */
+async function outlastLeases(executor: ClockedExecutor): Promise<void> {
+  for (const node of executor.running) await node.refresh();
+  for (const holder of executor.running.filter(({ leads, term }) => leads && term < executor.highestTerm))
+    await new Turn(executor, holder, []).passTime(executor.lags?.lagMs(holder) ?? 0);
+}
+
+/** A lease outlasts its term on a stopped clock, so the caller makes sure that no deposed leader has one. */
+function read(executor: ClockedExecutor, node: ClockedNode, key: string, onEnd: (hasSucceeded: boolean) => void): Promise<void> {
+  const known = executor.writesOf(key).filter(({ outcome, seenAt }) => outcome === 'acknowledged' || seenAt !== undefined);
+  return node.read(key, (result) => {
+    const writes = executor.writesOf(key);
+    const harm = result && harmOfRead({ node: node.id, value: result.value, latest: known.at(-1) }, writes);
     if (harm !== undefined) executor.end({ harm });
-    onRead();
+    const [source, ...others] = writes.filter(({ value }) => value === result?.value);
+    if (source !== undefined && others.length === 0) source.seenAt ??= node.id;
+    onEnd(result !== undefined);
   });
 }

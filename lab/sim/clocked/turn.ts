@@ -6,6 +6,8 @@ import type { ClockedNode } from './clocked-node.ts';
 
 /** MIT's course allows this long for an election, so every timeout is shorter. */
 export const timeoutMsMax = 5_000;
+/** A node whose timeout is known gets this many for an election, in case a pre-vote is lost with its connection. */
+const timeoutsPerElection = 3;
 /** Must exceed the repair of a short log at one entry per heartbeat. */
 const replicationMsMax = 3_000;
 /** A key-value service reports no applied index, so its peers get this long to catch up: two of the course's heartbeats. */
@@ -13,7 +15,7 @@ const catchUpMs = 250;
 /** One heartbeat interval, at which a follower learns the commit index. */
 const pollEveryMs = 50;
 /** How long a peer's clock runs for a handler that waits for a timer. It is less than any election timeout. */
-const handlerMsMax = 100;
+export const handlerMsMax = 100;
 /** How often a node may lose an election that its term has allowed it to win. */
 const lostElectionsMax = 2;
 
@@ -21,6 +23,7 @@ export class Turn {
   readonly #executor: ClockedExecutor;
   readonly #node: ClockedNode;
   readonly #peers: readonly ClockedNode[];
+  readonly #timeoutMs: number;
   /** For how long each peer's clock has run since that peer last got a request. */
   readonly #waitedMs = new Map<ClockedNode, number>();
 
@@ -29,6 +32,8 @@ export class Turn {
     this.#executor = executor;
     this.#node = node;
     this.#peers = peers;
+    const { electionMsMax } = executor.cluster;
+    this.#timeoutMs = electionMsMax === undefined ? timeoutMsMax : timeoutsPerElection * electionMsMax;
     this.#dropOthers();
   }
 
@@ -39,7 +44,7 @@ export class Turn {
       const hasWon = (): boolean => node.leads && node.term >= highest;
       while (!hasWon() && node.term <= lastTerm) {
         const { term } = node;
-        if (!(await this.#until(() => hasWon() || node.term > term, timeoutMsMax))) break;
+        if (!(await this.#until(() => hasWon() || node.term > term, this.#timeoutMs))) break;
       }
       return hasWon();
     });
@@ -50,7 +55,7 @@ export class Turn {
     const { term } = this.#node;
     this.#executor.messages.drop(() => true);
     return this.#withVoters(() =>
-      this.#until(() => this.#node.term > term && this.#isSending(), timeoutMsMax),
+      this.#until(() => this.#node.term > term && this.#isSending(), this.#timeoutMs),
     );
   }
 
@@ -110,6 +115,11 @@ export class Turn {
     return counts.values().every((count) => count > 0);
   }
 
+  /** Ends when the node has responded to all these requests. */
+  serve(isDone: () => boolean): Promise<boolean> {
+    return this.#until(isDone, replicationMsMax);
+  }
+
   async passTime(ms: number): Promise<boolean> {
     await this.#until(() => false, ms);
     return true;
@@ -121,7 +131,7 @@ export class Turn {
     for (const peer of this.#peers) {
       this.#executor.messages.drop(() => true);
       const alone = new Turn(this.#executor, peer, []);
-      await alone.#until(() => !peer.leads && alone.#isSending(), timeoutMsMax);
+      await alone.#until(() => !peer.leads && alone.#isSending(), this.#timeoutMs);
     }
     this.#dropOthers();
     return attempt();

@@ -107,7 +107,7 @@ async function probe(
 }
 
 /** The moves take turns by their weights. Within one move, so do the places of its stalls, or else the scenarios. */
-function byWeight(candidates: readonly Candidate[]): Candidate[] {
+export function byWeight(candidates: readonly Candidate[]): Candidate[] {
   const shuffled = seededRandom(1).sample(candidates, candidates.length);
   return [...Map.groupBy(shuffled, ({ move }) => move)]
     .flatMap(([{ weight }, ofMove]) =>
@@ -119,7 +119,7 @@ function byWeight(candidates: readonly Candidate[]): Candidate[] {
     .map(({ candidate }) => candidate);
 }
 
-function inTurns<Item>(groups: Iterable<readonly Item[]>): Item[] {
+export function inTurns<Item>(groups: Iterable<readonly Item[]>): Item[] {
   return [...groups]
     .flatMap((group) => group.map((item, turn) => ({ item, turn })))
     .toSorted((a, b) => a.turn - b.turn)

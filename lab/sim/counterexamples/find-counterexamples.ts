@@ -89,6 +89,15 @@ async function runsOf(
   return runs;
 }
 
+/** Returns the result of a test by itself, whatever others have shown. */
+export async function resultOfTrial(test: CounterexampleTest, trial: Trial, shrinks = true): Promise<CounterexampleResult> {
+  const { harm } = trial;
+  // A variation has no state that it must reach.
+  if (harm === undefined) return resultWithoutHarm(test.name, isVariation(test) ? { ...trial, miss: undefined } : trial);
+  const shrunk = await trial.shrink(harm, () => !shrinks);
+  return resultOfHarm(test.name, { ...(await shrunk.explain()), isRepeat: false });
+}
+
 /** @param found the harm that earlier tests have shown. A new counterexample is added. */
 async function resultOf(
   simulator: ClockedSimulator,
@@ -97,9 +106,7 @@ async function resultOf(
   found: HarmOfTopic[],
 ): Promise<CounterexampleResult | undefined> {
   const { harm } = trial;
-  // A variation has no state that it must reach.
-  if (harm === undefined)
-    return resultWithoutHarm(test.name, isVariation(test) ? { ...trial, miss: undefined } : trial);
+  if (harm === undefined) return resultOfTrial(test, trial);
   // A generated run can need a restart or a snapshot by chance, so a known bug could otherwise cap every later part.
   const same =
     test.kind === 'handwritten'

@@ -1,7 +1,7 @@
 /** The files of `lab/scenario/catalogue/` that the stage `scenarios` runs. Journals store their names, so never remove one. */
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 import { builtInText } from '../../scenario/catalogue.ts';
-import { topics, type Topic } from '../../scenario/topics.ts';
+import { raftTopics, topics, type Topic } from '../../scenario/topics.ts';
 
 export interface HandwrittenScenario {
   /** The topic and the scenario's own name: `election/late-vote`. */
@@ -157,8 +157,17 @@ const rulesOfFollowUps: Partial<typeof rulesByName> = {
 
 /** Only the search among neighbours runs these, so a rubric without it keeps its tests. */
 const rulesOfSituations: Partial<typeof rulesByName> = {
-  election: { 'late-refusal': ['terms-grow', 'one-vote-a-term', 'steps-down'] },
-  replication: { 'late-refusal': ['terms-grow', 'steps-down'] },
+  election: {
+    'late-refusal': ['terms-grow', 'one-vote-a-term', 'steps-down'],
+    'votes-of-two-terms': ['elected-by-quorum'],
+  },
+  replication: {
+    'late-refusal': ['terms-grow', 'steps-down'],
+    'stale-first-append': ['earlier-terms-ignored'],
+    'old-pipelined-acknowledgement': ['earlier-terms-ignored', 'committed-on-quorum'],
+    'commit-beyond-batch': ['follower-commit'],
+  },
+  persistence: { 'vote-after-rejected-append': ['one-vote-a-term'] },
   kv: {
     'inherited-write': [],
     'repeated-loss': [],
@@ -181,6 +190,23 @@ const rulesOfSituations: Partial<typeof rulesByName> = {
     'read-after-install': [],
     'second-snapshot': [],
     'stalled-compaction': [],
+  },
+};
+
+/** These are about what course code does not have: reads, responses to clients, and pre-vote. */
+const rulesOfServers: Partial<typeof rulesByName> = {
+  replication: {
+    'surviving-entry': ['no-means-never'],
+    'read-at-deposed-leader': [],
+    'read-at-minority': [],
+    'read-after-late-response': [],
+    'read-at-new-leader': [],
+    'read-at-follower': [],
+  },
+  persistence: {
+    'read-after-restart': [],
+    'vote-before-late-campaign': ['votes-remembered'],
+    'own-vote-before-late-campaign': ['votes-remembered'],
   },
 };
 
@@ -207,6 +233,13 @@ export const openings: readonly HandwrittenScenario[] = [
 export const situations: readonly HandwrittenScenario[] = scenariosIn(rulesOfSituations);
 /** What has neighbours. */
 export const allScenarios: readonly HandwrittenScenario[] = [...situations, ...openings];
+
+/** What real nodes run. Without its stall, a race would only repeat another scenario. */
+export const realScenarios: readonly HandwrittenScenario[] = raftTopics.flatMap((topic) =>
+  [...handwrittenScenarios, ...scenariosIn(rulesOfFollowUps), ...situations, ...scenariosIn(rulesOfServers)].filter(
+    (each) => each.topic === topic,
+  ),
+);
 
 /** Returns what every correct Raft does in the scenario, which is the first comment of its file. */
 export function expectedIn(name: string): string {

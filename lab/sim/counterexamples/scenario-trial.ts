@@ -30,6 +30,9 @@ const shortTimeouts = 0.12;
 /** The same for the recording of a service, in which a slow clerk must have the time to try each server. */
 const clerkTimeouts = 0.4;
 
+/** On real nodes, a shorter scenario that has failed only once may have been lucky with their timeouts. */
+const realFailuresInARow = 3;
+
 export async function scenarioTrial(
   simulator: ClockedSimulator,
   scenario: Scenario,
@@ -43,13 +46,14 @@ export async function scenarioTrial(
         await nextTurn();
         return signal.aborted ? undefined : simulator.runClocked(smaller, { timeoutFactor });
       };
+      const failuresInARow = simulator.isRepeatable === false ? realFailuresInARow : 1;
       let smallest: HarmfulRun = { ...run, harm };
       const found = (): HarmOfTopic => ({ harm: smallest.harm, needs: topicOf(upToHarm(smallest)) });
       // A bug of the Raft that needs no snapshot must not move one of the service to the earlier part.
       const hasSameCause: Cause = async (other) =>
         layer !== 'service' || (await layerOf(simulator, other.scenario, other.harm)).layer === layer;
       if (!isKnown(found())) smallest = await removeTopics(smallest, rerun, hasSameCause);
-      if (!isKnown(found())) smallest = await removeLines(smallest, rerun, hasSameCause);
+      if (!isKnown(found())) smallest = await removeLines(smallest, rerun, hasSameCause, failuresInARow);
       const isRepeat = isKnown(found());
       return {
         ...found(),
@@ -139,10 +143,10 @@ async function locate(
   const { scenario, harm } = run;
   // A service's lock may be held only because of another goroutine, which its mark finds.
   const isDeadlock = run.trace.deadlocks.length > 0 && scenario.clerks === undefined;
-  if (harm.kind !== 'crash' && !isDeadlock) return undefined;
+  if (simulator.sources === undefined || (harm.kind !== 'crash' && !isDeadlock)) return undefined;
   const { trace } =
     harm.at === undefined ? (replay ?? (await simulator.runClocked(scenario, { recordsStacks: true }))) : run;
-  const sources = sourcesOf(simulator.sources ?? []);
+  const sources = sourcesOf(simulator.sources);
   return [
     ...trace.crashes.flatMap((crash) =>
       crashActions(crash, trace, sources).map((action) => locationOf(action, crash.node, sources)),
@@ -188,7 +192,7 @@ async function removeTopics(first: HarmfulRun, rerun: Rerun, hasSameCause: Cause
 }
 
 /** Waiting for progress is what takes time, so only the result is confirmed with the whole limit. */
-async function removeLines(first: HarmfulRun, rerun: Rerun, hasSameCause: Cause): Promise<HarmfulRun> {
+async function removeLines(first: HarmfulRun, rerun: Rerun, hasSameCause: Cause, failuresInARow: number): Promise<HarmfulRun> {
   const scenario = upToHarm(first);
   let work = 0;
   const stillFails = async (actions: readonly string[]): Promise<boolean> => {
@@ -196,7 +200,7 @@ async function removeLines(first: HarmfulRun, rerun: Rerun, hasSameCause: Cause)
     work += run?.work ?? 0;
     return isSameHarm(first.harm, run?.harm);
   };
-  const shrinker = listShrinker(linesOf(scenario), stillFails, { isSpent: () => work >= shrinkWorkMax });
+  const shrinker = listShrinker(linesOf(scenario), stillFails, { isSpent: () => work >= shrinkWorkMax, failuresInARow });
   // The last line shows the harm.
   await shrinker.removeChunks(
     (actions) => actions.slice(0, -1),

@@ -7,6 +7,7 @@ import {
   limitScenarios,
   openings,
   raceScenarios,
+  realScenarios,
   situations,
 } from './handwritten.ts';
 import { type Topic, isServiceTopic, topics } from '../../scenario/topics.ts';
@@ -111,7 +112,7 @@ export function neighbourOf(
 
 function neighbourNamed(name: string): CounterexampleTest | undefined {
   const [, stem, move] = /^([^/]+\/[^/]+)(?:\/([a-z].*))?$/.exec(name) ?? [];
-  const opening = (move === undefined ? situations : allScenarios).find((each) => each.name === stem);
+  const opening = [...(move === undefined ? situations : allScenarios), ...realScenarios].find((each) => each.name === stem);
   if (opening === undefined) return undefined;
   const exists = move === undefined || neighbourIn(opening.topic, opening.name, move) !== undefined;
   return exists ? neighbourOf(opening, move) : undefined;

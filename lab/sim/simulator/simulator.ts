@@ -97,6 +97,8 @@ export interface ClockedSimulator extends Pick<
   Simulator,
   'runClocked' | 'sources' | 'stallable' | 'toolchain' | 'requireWithinLimits'
 > {
+  /** False for real nodes, whose timeouts and threads differ between two runs of a scenario. */
+  readonly isRepeatable?: false;
   /** Set for a key-value service: whether a file belongs to its Raft. */
   readonly isRaftCode?: (line: { readonly file: string }) => boolean;
   /** Set for a key-value service. Returns it on the lab's Raft, for the scenarios of a topic. */

@@ -21,7 +21,9 @@ import { explained, type Explained } from './report-counterexample.ts';
 import { stageName } from './select-tests.ts';
 import { featuresOf, takesNoSnapshots } from '../counterexamples/features.ts';
 import { hasSnapshots } from '../../scenario/topics.ts';
+import type { ClockedRun } from '../clocked/run-clocked.ts';
 import { layerOf } from '../counterexamples/layer.ts';
+import type { ClockedSimulator } from '../simulator/simulator.ts';
 
 export interface CounterexampleEvidence {
   readonly features: readonly string[];
@@ -65,15 +67,27 @@ export async function counterexampleStage(
   return { ...stage, checks: [...stage.checks, ...skipped], evidence: { features, results } };
 }
 
+export interface ScenarioFile {
+  readonly file: string;
+  readonly scenario: Scenario;
+}
+
+/** The timeouts of real nodes differ between runs, so a file that shows no harm runs this often. */
+const realRuns = 5;
+
 /** Runs a scenario file as it is. */
-export async function scenarioFileStage(
+export async function runScenarioFile(
   testbed: SimTestbed,
+  simulator: ClockedSimulator,
   context: StageContext,
-  { file, scenario }: { readonly file: string; readonly scenario: Scenario },
+  { file, scenario }: ScenarioFile,
 ): Promise<StageResult> {
-  const simulator = clockedSimulator(testbed);
-  if ('reason' in simulator) return skippedStage(file, 'feature', simulator);
-  const run = await simulator.runClocked(scenario, { signal: context.signal });
+  const attempt = (): Promise<ClockedRun> => simulator.runClocked(scenario, { signal: context.signal });
+  let run = await attempt();
+  for (let runs = 1; simulator.isRepeatable === false && runs < realRuns && run.harm === undefined; runs++) {
+    const next = await attempt();
+    if (next.harm !== undefined || (run.miss ?? run.limit ?? run.unsupported) !== undefined) run = next;
+  }
   if (context.signal.aborted) throw interrupted(`while running ${file}`);
   const name = `replay-${basename(file, '.scenario')}`;
   const blame = run.harm && (await layerOf(simulator, scenario, run.harm));
@@ -87,7 +101,7 @@ export async function scenarioFileStage(
   return conclude([await explained(testbed, context, result)]);
 }
 
-function conclude(checks: readonly Explained<CounterexampleResult>[]): StageResult<undefined> {
+export function conclude(checks: readonly Explained<CounterexampleResult>[]): StageResult<undefined> {
   const findings = checks
     .flatMap(({ finding }) => (finding?.isRepeat === false ? finding : []))
     .toSorted(worstFirst);

@@ -6,7 +6,7 @@ import { ownCodeSimulator, simulatorIn } from '../../stages/testbed/testbed.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import type { Simulator } from '../simulator/simulator.ts';
 import { aimedStageName, aimOf, testsNamed, usualTests, withoutStalls } from './select-tests.ts';
-import type { SimTestbed } from './sim-testbed.ts';
+import { type SimTestbed, steppedTestbed } from './sim-testbed.ts';
 
 export const scenarios: SuiteTests<Simulator> = {
   select(_, given) {
@@ -27,6 +27,9 @@ function open({ testbed, names, request: { stages, stalls = true } }: SuiteCall<
       const { isThorough = false, expected } = context;
       if (expected !== undefined && (stages ?? names) === undefined)
         return skippedStage(stage, 'feature', notListable);
+      const real = steppedTestbed(testbed);
+      if (real !== undefined)
+        return (await import('./real-scenario-stage.ts')).realScenarioStage(real, context, names && testsNamed(names));
       const tests =
         names === undefined
           ? usualTests({ isThorough, hasRaces: simulatorIn(testbed)?.stallable !== undefined })

@@ -1,9 +1,10 @@
 /** A testbed as the simulator's own stages see it. */
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { noSeparateClocks } from '../../stages/testbed/host.ts';
 import {
   hostFor,
   isHost,
-  simulatorIn,
+ 
   type LocalTestbed,
   type Testbed,
 } from '../../stages/testbed/testbed.ts';
@@ -17,10 +18,13 @@ export interface SimTestbed extends Testbed<Simulator> {
 
 export type LocalSimTestbed = LocalTestbed<Simulator>;
 
-/** Returns what runs the node with separate clocks, or why nothing can. */
-export function clockedSimulator(testbed: SimTestbed): ClockedSimulator | Skip {
-  if (testbed.service !== undefined) return testbed.service;
-  const host = hostFor(testbed, { kind: 'separate-clocks' });
-  if (isHost(host)) return simulatorIn(testbed) ?? noSeparateClocks;
-  return isHost(testbed.virtual) ? host : { ...noSeparateClocks, reason: host.reason };
+/** Returns what simulates the node with separate clocks, or why nothing can. */
+export function clockedSimulator({ service, virtual }: SimTestbed): ClockedSimulator | Skip {
+  return service ?? (isHost(virtual) ? (virtual.whyNot({ kind: 'separate-clocks' }) ?? virtual.simulator) : noSeparateClocks);
+}
+
+/** Returns the testbed with its built node, if its scenarios with separate clocks run on processes or containers. */
+export function steppedTestbed(testbed: SimTestbed): (SimTestbed & { readonly node: BuiltNode }) | undefined {
+  const host = testbed.service === undefined ? hostFor(testbed, { kind: 'separate-clocks' }) : undefined;
+  return host !== undefined && 'node' in host ? { ...testbed, node: host.node } : undefined;
 }

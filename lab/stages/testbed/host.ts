@@ -16,8 +16,8 @@ export type Test = Purpose &
   );
 
 export const noSeparateClocks: Skip = {
-  reason: 'the lab cannot stop the clock of a real process',
-  remedy: 'Separate clocks need virtual time: name a raft.go, a starter or the reference node.',
+  reason: 'the lab cannot step the clocks of the services in a Compose file',
+  remedy: 'For separate clocks, run the nodes from a command or an image.',
 };
 
 const searchRemedy = 'To search on real clusters, add --for 5m.';

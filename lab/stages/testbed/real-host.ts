@@ -10,7 +10,7 @@ export function realHost(node: BuiltNode): RealHost {
   return {
     clock: 'real',
     node,
-    whyNot,
+    whyNot: (test) => whyNot(node, test),
     async runPlan(context, selected, shrinksFailure) {
       const run = {
         ...selected,
@@ -27,8 +27,8 @@ export function realHost(node: BuiltNode): RealHost {
   };
 }
 
-function whyNot(test: Test): Skip | undefined {
-  if (test.kind === 'separate-clocks') return noSeparateClocks;
+function whyNot({ program }: BuiltNode, test: Test): Skip | undefined {
+  if (test.kind === 'separate-clocks' && program.kind === 'compose') return noSeparateClocks;
   return test.kind === 'search' && test.isOptional === true
     ? withoutSearch('a search on real clusters takes minutes')
     : undefined;

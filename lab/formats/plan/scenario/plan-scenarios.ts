@@ -35,7 +35,7 @@ export function parseForPlan(text: string, options: ParseOptions & { readonly fi
   if (scenario.clocks === 'shared') return scenario;
   throw scenarioError(
     options.file,
-    'only the simulator has separate clocks, so this cannot run as a plan; run it with "raft-lab replay"',
+    'a scenario with separate clocks cannot run as a plan; run it with "raft-lab replay", or with runScenario',
   );
 }
 

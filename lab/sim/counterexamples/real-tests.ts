@@ -1,0 +1,58 @@
+/** The tests with separate clocks for real nodes, where each run costs about a thousand times more than in the simulator. */
+import { builtInText } from '../../scenario/catalogue.ts';
+import { listNeighbours } from '../../scenario/generate/separate-clocks/list-neighbours.ts';
+import { scenarioFrom } from '../../scenario/parse-scenario.ts';
+import type { Scenario } from '../../scenario/scenario.ts';
+import { raftTopics, type Topic } from '../../scenario/topics.ts';
+import { byWeight, inTurns } from './choose-neighbours.ts';
+import { realScenarios } from './handwritten.ts';
+import { type CounterexampleTest, generatedNames, type NamedTest, neighbourOf, testNamed } from './tests.ts';
+
+/** How many of each kind follow the handwritten scenarios of a topic, if there is time. */
+const generated = { neighbours: 40, episodes: 16 };
+const thoroughEffort = 10;
+
+/** Returns the handwritten scenarios, and then the generated ones. The topics take turns, because time may end the list. */
+export function usualRealTests(isThorough: boolean): CounterexampleTest[] {
+  const effort = isThorough ? thoroughEffort : 1;
+  const variations = raftTopics.flatMap((topic) => [
+    neighboursIn(topic, effort * generated.neighbours),
+    generatedNames(topic, 'episode', effort * generated.episodes).flatMap((name) => expanded(testNamed(name))),
+  ]);
+  const handwritten = realScenarios.map((each): CounterexampleTest => ({ kind: 'handwritten', ...each }));
+  return [...handwritten, ...inTurns(variations)];
+}
+
+/** Returns the runs that a name stands for on real nodes. */
+export function expanded(test: NamedTest | undefined): CounterexampleTest[] {
+  if (test === undefined || test.kind === 'search') return [];
+  return test.kind === 'neighbours' ? neighboursIn(test.topic, test.count) : [test];
+}
+
+/** Unlike in the simulator, no trial run tells which neighbours can differ, because it would cost as much as one of them. */
+function neighboursIn(topic: Topic, count: number): CounterexampleTest[] {
+  const candidates = realScenarios
+    .filter((opening) => opening.topic === topic)
+    .flatMap((opening) =>
+      listNeighbours(topic, { name: opening.name, text: builtInText(opening.name) })
+        .filter(({ stall }) => stall === undefined)
+        .map((neighbour) => ({ ...neighbour, opening, place: undefined })),
+    );
+  return byWeight(candidates)
+    .slice(0, count)
+    .map(({ opening, name }) => neighbourOf(opening, name));
+}
+
+/**
+ * Real nodes have no goroutines to stall, but they have disks. So each restart follows a power cut, which shrinking
+ * removes if the harm does not need it.
+ */
+export function forRealNodes(scenario: Scenario): Scenario {
+  const lines = scenario.actions.flatMap(({ kind, text }, at) => {
+    if (kind === 'stall' || kind === 'resume') return [];
+    const cut = text.replace(/^(?:try )?restart (n\d)$/, 'power-cut $1');
+    const isCut = scenario.actions.slice(0, at).some((earlier) => earlier.text.endsWith(cut));
+    return cut === text || isCut ? text : [`try ${cut}`, text];
+  });
+  return scenarioFrom(scenario, lines);
+}

@@ -1,0 +1,103 @@
+/** The stage `scenarios` on processes or containers. It ends at the first harm, because each run takes real time. */
+import { join } from 'node:path';
+import { adapterFor } from '../../adapters/load-adapter.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
+import type { Scenario } from '../../scenario/scenario.ts';
+import { hasSnapshots } from '../../scenario/topics.ts';
+import { searchLoop } from '../../search/search-loop.ts';
+import { outcomeOf, skippedStage, type StageResult } from '../../stages/result.ts';
+import { featureSkip, interrupted, type StageContext } from '../../stages/stage.ts';
+import type { Testbed } from '../../stages/testbed/testbed.ts';
+import { countOf } from '../../support/count-of.ts';
+import type { Skip } from '../../support/check-outcome.ts';
+import { withoutFeatures } from '../../conformance/harness/outcome.ts';
+import { type CounterexampleResult, resultOfTrial } from '../counterexamples/find-counterexamples.ts';
+import { expanded, forRealNodes, usualRealTests } from '../counterexamples/real-tests.ts';
+import { scenarioTrial } from '../counterexamples/scenario-trial.ts';
+import { type CounterexampleTest, type NamedTest, scenarioOf } from '../counterexamples/tests.ts';
+import type { Simulator } from '../simulator/simulator.ts';
+import { SteppedNodes } from '../stepped/stepped-nodes.ts';
+import { conclude, runScenarioFile, type ScenarioFile } from './counterexample-stage.ts';
+import { type Explained, explained } from './report-counterexample.ts';
+import { stageName } from './select-tests.ts';
+
+/**
+ * No generated test starts later than this after the stage's start. A store's slow starts may not leave the time for all
+ * handwritten ones either, and its search needs the rest of the command's.
+ */
+const limitsMs = { contract: 50_000, store: 25_000, thorough: 600_000 };
+
+type RealTestbed = Testbed<Simulator> & { readonly node: BuiltNode };
+
+/** @param selected the tests that the user has named. All of them run, however long that takes. */
+export async function realScenarioStage(
+  testbed: RealTestbed,
+  outer: StageContext,
+  selected?: readonly NamedTest[],
+): Promise<StageResult> {
+  const { isThorough = false, signal } = outer;
+  const isStore = testbed.node.spec.adapter !== undefined;
+  const endMs = performance.now() + limitsMs[isThorough ? 'thorough' : isStore ? 'store' : 'contract'];
+  const context = { ...outer, out: join(outer.out, stageName) };
+  context.onProgress?.('calibrating');
+  return withSteppedNodes(testbed, context, stageName, async (nodes) => {
+    const wanted = selected?.flatMap(expanded) ?? usualRealTests(isThorough);
+    const tests = wanted.filter((test) => suits(nodes, test));
+    const required = selected === undefined ? tests.filter(({ kind }) => kind === 'handwritten' && !isStore) : tests;
+    const trials = searchLoop(
+      tests,
+      async (test, { cancelled }) => {
+        const scenario = forRealNodes(scenarioOf(test));
+        return { test, trial: await scenarioTrial(nodes, scenario, AbortSignal.any([signal, cancelled])) };
+      },
+      { lanes: nodes.lanes, signal, ms: endMs - performance.now(), runsMin: required.length },
+    );
+    const results: Explained<CounterexampleResult>[] = [];
+    for await (const { test, trial } of trials) {
+      if (signal.aborted) break;
+      context.onProgress?.(trial.harm === undefined ? `${results.length + 1} of ${countOf(tests.length, 'test')}` : `shrinking ${test.name}`);
+      results.push(await explained(testbed, context, await resultOfTrial(test, trial, context.shrinks !== false)));
+      if (trial.harm !== undefined) break;
+    }
+    const stage = conclude(results);
+    if (outcomeOf(stage) === 'failed') return stage;
+    if (signal.aborted) throw interrupted('while looking for counterexamples');
+    if (outcomeOf(stage) === 'inconclusive' || results.length === 0)
+      return uncontrolled(stageName, { reason: 'most scenarios did not reach their state', remedy: 'Some correct designs cannot get into every state.' });
+    const lacksSnapshots = !nodes.features.includes('snapshot') && wanted.some(({ topic }) => hasSnapshots(topic));
+    const skipped = lacksSnapshots ? skippedStage('snapshots', 'feature', featureSkip(testbed.node, withoutFeatures(['snapshot']))).checks : [];
+    return { ...stage, checks: [...stage.checks, ...skipped] };
+  });
+}
+
+/** Runs a scenario file as it is. */
+export function realScenarioFileStage(testbed: RealTestbed, context: StageContext, file: ScenarioFile): Promise<StageResult> {
+  return withSteppedNodes(testbed, context, file.file, (nodes) => runScenarioFile(testbed, nodes, context, file));
+}
+
+async function withSteppedNodes(
+  { node }: RealTestbed,
+  context: StageContext,
+  name: string,
+  use: (nodes: SteppedNodes) => Promise<StageResult>,
+): Promise<StageResult> {
+  const { adapter } = node.spec;
+  if (adapter !== undefined && (await adapterFor(adapter)).localReads !== undefined)
+    return uncontrolled(name, { reason: 'the adapter allows stale reads, so no single read shows a loss', remedy: 'Use linearizable reads, and remove "localReads".' });
+  const opened = await SteppedNodes.open(node, context);
+  if ('reason' in opened) return uncontrolled(name, opened);
+  await using nodes = opened;
+  return await use(nodes);
+}
+
+function uncontrolled(name: string, skip: Skip): StageResult {
+  const caveat = `The lab could not decide the elections, so rare orders of messages went untested: ${skip.reason}. ${skip.remedy}`;
+  return { ...skippedStage(name, 'feature', skip), caveat };
+}
+
+function suits({ features, fixedSize, survivesRestarts }: SteppedNodes, test: CounterexampleTest): boolean {
+  const { nodes, clerks, actions }: Scenario = scenarioOf(test);
+  if (clerks !== undefined || nodes !== (fixedSize ?? nodes)) return false;
+  if (hasSnapshots(test.topic) && !features.includes('snapshot')) return false;
+  return survivesRestarts || actions.every(({ kind }) => kind !== 'restart');
+}
