@@ -25,8 +25,8 @@ export interface ClockedCluster {
   readonly reportsCommands: boolean;
   /** Set if only reads show what a node has applied. Each node then leads in turn at the end, and is read. */
   readonly hidesState?: true;
-  /** The nodes' longest election timeout, if they take it from the lab. */
-  readonly electionMsMax?: number;
+  /** What is known of the nodes' elections. It saves waiting, which is dear on real nodes. */
+  readonly elections?: KnownElections;
   /** The first time that a node ended by itself. */
   readonly crash: Crash | undefined;
   /** The first limit that a node exceeded. */
@@ -37,8 +37,18 @@ export interface ClockedCluster {
   node(id: NodeId): SteppedNode;
   /** Is called once, before any node starts. */
   intercept(listener: MessageListener): void;
+  /** For a cluster that cannot tell requests from responses: this node sends the requests, until the result is disposed of. */
+  callFrom?(id: NodeId): Disposable;
+  /** Whether a node has lost its connection to a peer, and may be waiting for its clock before it dials again. */
+  isRedialling?(from: NodeId, to: NodeId): boolean;
   /** Returns what the nodes have reported as applied since the last call, besides their statuses. */
   takeApplied(): AppliedState[];
+}
+
+export interface KnownElections {
+  readonly timeoutMsMax: number;
+  /** Whether a node refuses to vote soon after a heartbeat. */
+  readonly hasLoyalVoters: boolean;
 }
 
 export interface SteppedNode {
@@ -79,7 +89,7 @@ export interface MessageListener {
 export interface OpaqueMessage {
   readonly from: NodeId;
   readonly to: NodeId;
-  /** The call that the message begins or responds to. A one-way message has none. */
+  /** The call that the message begins or responds to. A one-way message has none, nor has a second response. */
   readonly call: OpaqueCall | undefined;
   readonly isResponse: boolean;
   /** Set for the request of a clerk. */

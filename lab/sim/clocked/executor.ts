@@ -170,6 +170,10 @@ export class ClockedExecutor {
       return;
     }
     const { messages } = (fromClerk && this.clerks) ?? this;
+    if (isResponse) {
+      messages.addResponse({ caller: this.node(to), callee: this.node(from), clerk: 0, message });
+      return;
+    }
     messages.addRequest({
       caller: this.node(from),
       callee: this.node(to),

@@ -71,23 +71,30 @@ export async function readBack(executor: ClockedExecutor): Promise<boolean> {
   return unread.size === 0;
 }
 
-/** Makes each connected node the leader in turn, and reads all keys there. Call it after `converge`. */
+/** Reads all keys at the leader. Unless hashes show the others' states, each of them leads in turn. Call it after `converge`. */
 export async function readAtEachLeader(executor: ClockedExecutor): Promise<void> {
-  const { connected, leader } = executor;
-  // The first comes again at the end, so that it too must have all that the others have shown.
-  for (const node of [leader ?? [], connected.filter((each) => each !== leader), leader ?? []].flat()) {
-    const peers = connected.filter((peer) => peer !== node);
-    for (const each of connected) await each.refresh();
-    const turn = new Turn(executor, node, peers);
-    if (executor.ending() !== undefined || !(await turn.elect())) continue;
-    // This commits the earlier entries even without a no-op, and shows that no lease has outlasted its term.
-    await executor.write(node);
-    if (!(await turn.commit())) continue;
-    const unread = new Set(executor.writes.map(({ key }) => key));
-    for (const key of unread) await read(executor, node, key, () => unread.delete(key));
-    await turn.serve(() => unread.size === 0);
-    await turn.catchUp();
-  }
+  const { connected, leader, writes } = executor;
+  if (leader === undefined) return;
+  await readAsLeader(executor, leader);
+  // A snapshot may restore the hash, but not the state.
+  if (!executor.hasCompacted && connected.every(({ status }) => status?.appliedHash !== undefined)) return;
+  const unseen = writes.filter(({ seenAt }) => seenAt === undefined);
+  for (const node of connected) if (node !== leader) await readAsLeader(executor, node);
+  if (unseen.some(({ seenAt }) => seenAt !== undefined)) await readAsLeader(executor, leader);
+}
+
+async function readAsLeader(executor: ClockedExecutor, node: ClockedNode): Promise<void> {
+  const { connected, writes } = executor;
+  for (const each of connected) await each.refresh();
+  const turn = new Turn(executor, node, connected.filter((peer) => peer !== node));
+  if (executor.ending() !== undefined || !(await turn.elect())) return;
+  // This commits the earlier entries even without a no-op, and shows that no lease has outlasted its term.
+  await executor.write(node);
+  if (!(await turn.commit())) return;
+  const unread = new Set(writes.map(({ key }) => key));
+  for (const key of unread) await read(executor, node, key, () => unread.delete(key));
+  await turn.serve(() => unread.size === 0);
+  await turn.catchUp();
 }
 
 /** Executes a line that sends reads, and does not wait. By default, they are of the latest acknowledged write. */

@@ -61,6 +61,10 @@ export class PendingMessages {
     this.#sent.push({ ...request, what: 'requests' });
   }
 
+  addResponse(response: Omit<ClockedMessage, 'what'>): void {
+    this.#sent.push({ ...response, what: 'responses' });
+  }
+
   /** Takes note that the handler of a call has returned, with a response or without. */
   endHandler(call: OpaqueCall, response?: OpaqueMessage): void {
     const handler = this.#unanswered.get(call);

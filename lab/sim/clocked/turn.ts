@@ -6,8 +6,8 @@ import type { ClockedNode } from './clocked-node.ts';
 
 /** MIT's course allows this long for an election, so every timeout is shorter. */
 export const timeoutMsMax = 5_000;
-/** A node whose timeout is known gets this many for an election, in case a pre-vote is lost with its connection. */
-const timeoutsPerElection = 3;
+/** A node whose timeout is known gets this many for an election, because a pre-vote and its response can each be lost with a connection. */
+const timeoutsPerElection = 5;
 /** Must exceed the repair of a short log at one entry per heartbeat. */
 const replicationMsMax = 3_000;
 /** A key-value service reports no applied index, so its peers get this long to catch up: two of the course's heartbeats. */
@@ -18,6 +18,8 @@ const pollEveryMs = 50;
 export const handlerMsMax = 100;
 /** How often a node may lose an election that its term has allowed it to win. */
 const lostElectionsMax = 2;
+
+const knowsLeader = ({ status }: ClockedNode): boolean => typeof status?.leader === 'string';
 
 export class Turn {
   readonly #executor: ClockedExecutor;
@@ -32,8 +34,8 @@ export class Turn {
     this.#executor = executor;
     this.#node = node;
     this.#peers = peers;
-    const { electionMsMax } = executor.cluster;
-    this.#timeoutMs = electionMsMax === undefined ? timeoutMsMax : timeoutsPerElection * electionMsMax;
+    const { elections } = executor.cluster;
+    this.#timeoutMs = elections === undefined ? timeoutMsMax : timeoutsPerElection * elections.timeoutMsMax;
     this.#dropOthers();
   }
 
@@ -127,14 +129,28 @@ export class Turn {
 
   /** Some designs refuse to vote soon after a heartbeat, so the voters time out before a second attempt. */
   async #withVoters(attempt: () => Promise<boolean>): Promise<boolean> {
-    if (await attempt()) return true;
-    for (const peer of this.#peers) {
-      this.#executor.messages.drop(() => true);
-      const alone = new Turn(this.#executor, peer, []);
-      await alone.#until(() => !peer.leads && alone.#isSending(), this.#timeoutMs);
+    const { elections } = this.#executor.cluster;
+    if (elections?.hasLoyalVoters === true && !this.#node.leads && this.#peers.some(knowsLeader))
+      await this.#timeOut(this.#peers.filter(knowsLeader));
+    else if (await attempt()) return true;
+    else await this.#timeOut(this.#peers);
+    return attempt();
+  }
+
+  async #timeOut(voters: readonly ClockedNode[]): Promise<void> {
+    const { messages, cluster } = this.#executor;
+    for (const voter of voters) {
+      messages.drop(() => true);
+      const alone = new Turn(this.#executor, voter, []);
+      if (cluster.elections === undefined) await alone.#until(() => !voter.leads && alone.#isSending(), this.#timeoutMs);
+      else {
+        // What a real node sends may be no more than a ping, so its status tells when it has timed out.
+        await alone.#until(() => !voter.leads, this.#timeoutMs);
+        const [{ term }, hadLeader] = [voter, knowsLeader(voter)];
+        await alone.#until(() => voter.term > term || (hadLeader && !knowsLeader(voter)), cluster.elections.timeoutMsMax);
+      }
     }
     this.#dropOthers();
-    return attempt();
   }
 
   async #until(isDone: () => boolean, limitMs: number): Promise<boolean> {
@@ -149,7 +165,8 @@ export class Turn {
   }
 
   async #tick(deliveryOf: (message: ClockedMessage) => ClockedDelivery = () => 'deliver'): Promise<void> {
-    const [node, peers, { messages }] = [this.#node, this.#peers, this.#executor];
+    const [node, peers, { messages, cluster }] = [this.#node, this.#peers, this.#executor];
+    using _ = cluster.callFrom?.(node.id);
     await messages.roundTrip((message) => {
       const { what, caller, callee } = message;
       if (!peers.includes(caller === node ? callee : caller) || (caller !== node && callee !== node))
@@ -159,7 +176,9 @@ export class Turn {
       return delivery;
     });
     await node.clock.advance(tickMs);
-    for (const peer of peers) if (messages.isHandling(peer, node)) await this.#runPeer(peer);
+    for (const peer of peers)
+      if (cluster.isRedialling?.(peer.id, node.id) === true) await peer.clock.advance(tickMs);
+      else if (messages.isHandling(peer, node)) await this.#runPeer(peer);
   }
 
   /** Advances a peer's clock, unless the peer could time out. */

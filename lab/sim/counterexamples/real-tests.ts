@@ -1,6 +1,7 @@
 /** The tests with separate clocks for real nodes, where each run costs about a thousand times more than in the simulator. */
 import { builtInText } from '../../scenario/catalogue.ts';
 import { listNeighbours } from '../../scenario/generate/separate-clocks/list-neighbours.ts';
+import { neighbourMoves } from '../../scenario/generate/separate-clocks/neighbour-moves.ts';
 import { scenarioFrom } from '../../scenario/parse-scenario.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import { raftTopics, type Topic } from '../../scenario/topics.ts';
@@ -11,6 +12,7 @@ import { type CounterexampleTest, generatedNames, type NamedTest, neighbourOf, t
 /** How many of each kind follow the handwritten scenarios of a topic, if there is time. */
 const generated = { neighbours: 40, episodes: 16 };
 const thoroughEffort = 10;
+const { place: _place, point: _point, stall: _stall, 'long-stall': _long, ...movesWithoutStalls } = neighbourMoves;
 
 /** Returns the handwritten scenarios, and then the generated ones. The topics take turns, because time may end the list. */
 export function usualRealTests(isThorough: boolean): CounterexampleTest[] {
@@ -34,8 +36,7 @@ function neighboursIn(topic: Topic, count: number): CounterexampleTest[] {
   const candidates = realScenarios
     .filter((opening) => opening.topic === topic)
     .flatMap((opening) =>
-      listNeighbours(topic, { name: opening.name, text: builtInText(opening.name) })
-        .filter(({ stall }) => stall === undefined)
+      listNeighbours(topic, { name: opening.name, text: builtInText(opening.name) }, undefined, movesWithoutStalls)
         .map((neighbour) => ({ ...neighbour, opening, place: undefined })),
     );
   return byWeight(candidates)

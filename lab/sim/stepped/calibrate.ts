@@ -2,8 +2,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Skip } from '../../support/check-outcome.ts';
 import { parseScenario } from '../../scenario/parse-scenario.ts';
+import type { Scenario } from '../../scenario/scenario.ts';
+import type { KnownElections } from '../clocked/clocked-cluster.ts';
 import { ClockedExecutor } from '../clocked/executor.ts';
 import { LineRunner } from '../clocked/line-runner.ts';
+import { nsPerMs } from '../world/virtual-time.ts';
 import type { RealCluster } from './real-cluster.ts';
 
 /** The nodes stand still for an election timeout of real time, but at most this. Their heartbeats show sooner. */
@@ -18,10 +21,14 @@ elect n2 with n3
 send 1 write to n2
 run n2 with n3 until commits`;
 
-export function calibrationScenario(nodes: number): ReturnType<typeof parseScenario> {
+function calibrationScenario(nodes: number): Scenario {
   const others = Array.from({ length: nodes - 2 }, (_, at) => `n${at + 3}`).join(' ');
   const text = lines.replace('\n', `\nnodes ${nodes}\n`).replaceAll('with n3', `with ${others}`);
   return parseScenario(text, { file: 'calibration' });
+}
+
+export interface Calibration extends Pick<KnownElections, 'hasLoyalVoters'> {
+  readonly features: readonly string[];
 }
 
 export interface Miscalibration extends Skip {
@@ -30,28 +37,33 @@ export interface Miscalibration extends Skip {
 }
 
 /**
- * Returns the nodes' features if the lab controls them. Harm proves that too, and a scenario will show it again.
+ * Returns what the nodes are like, if the lab controls them. Harm counts as that too, and a scenario will show it again.
  * The reason of a `Skip` is a clause.
  */
-export async function calibrate(cluster: RealCluster, nodes: number): Promise<readonly string[] | Miscalibration> {
+export async function calibrate(cluster: RealCluster, nodes: number): Promise<Calibration | Miscalibration> {
   const scenario = calibrationScenario(nodes);
   const executor = new ClockedExecutor(cluster, scenario);
   const runner = new LineRunner(executor);
+  const [first, second] = executor.nodes;
+  const calibration = (): Calibration => ({
+    features: executor.features,
+    // A voter that is not loyal grants n2's first request.
+    hasLoyalVoters: (second?.clock.nowNs() ?? 0) > 2 * cluster.elections.timeoutMsMax * nsPerMs,
+  });
   for (const node of executor.nodes) await executor.start(node);
   for (const [at, action] of scenario.actions.entries()) {
     const hasSucceeded = executor.ending() === undefined && (await runner.run(action)).hasSucceeded;
     const { harm, limit } = executor.ending() ?? {};
     if (limit !== undefined) return { reason: limit.message.replace(/\.$/, ''), remedy: remedies.idle };
     if (harm?.kind === 'crash') return { reason: `while the lab stepped its clock, ${harm.seen.replace(/\.$/, '')}`, remedy: remedies.crash };
-    if (harm !== undefined) return executor.features;
+    if (harm !== undefined) return calibration();
     const isStillnessDue = !hasSucceeded || at === 2;
     const moved = isStillnessDue ? await whatMoves(executor, cluster) : undefined;
     if (moved !== undefined) return moved;
     if (!hasSucceeded) return whyMissed(executor, action.text);
   }
-  const [first, second] = executor.nodes;
   await first?.refresh();
-  if (first?.term !== second?.term) return executor.features;
+  if (first?.term !== second?.term) return calibration();
   return { reason: 'a node learned of an election although the lab had held all its messages', remedy: remedies.links };
 }
 
@@ -68,7 +80,7 @@ async function whatMoves(executor: ClockedExecutor, cluster: RealCluster): Promi
   const state = (): string => [cluster.network.chunks, ...executor.nodes.map(({ term }) => term)].join();
   for (const node of executor.nodes) await node.refresh();
   const before = state();
-  await sleep(Math.min(cluster.electionMsMax, standstillMsMax));
+  await sleep(Math.min(cluster.elections.timeoutMsMax, standstillMsMax));
   for (const node of executor.nodes) await node.poll();
   const problem = executor.nodes.map(({ id }) => cluster.node(id).stepper.problem).find(Boolean);
   if (state() === before && problem === undefined) return undefined;

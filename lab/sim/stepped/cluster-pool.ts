@@ -75,7 +75,7 @@ export class ClusterPool implements AsyncDisposable {
       ...{ runId, source, logDirectory, stepping, nodes, voters: nodes, env: spec.env },
       snapshotEntries: neverCompacts,
       powerCuts: true,
-      prefersLoopDisks: false,
+      isPooled: true,
       // With real clocks, a failed start accuses the node, and so needs the control experiments.
       isTrial: stepping === 'stepped',
     }).catch(async (error: unknown) => {

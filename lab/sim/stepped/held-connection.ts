@@ -45,6 +45,8 @@ interface Ends {
   readonly dial: () => RelayedConnection | undefined;
   readonly loss: Loss;
   readonly onChunk: (chunk: Chunk) => void;
+  /** Is called once, when the dialler loses the connection. */
+  readonly onLoss: () => void;
 }
 
 export class HeldConnection {
@@ -54,6 +56,7 @@ export class HeldConnection {
   #acceptor: RelayedConnection | undefined;
   #isNew = true;
   #isUsed = false;
+  #isReset = false;
 
   constructor(ends: Ends) {
     const { from, to, dialler } = ends;
@@ -80,12 +83,19 @@ export class HeldConnection {
       else receiver.end();
       flow.end = 'passed';
     }
-    if (backward.isCut) dialler.reset();
+    if (backward.isCut) this.#resetDialler();
     const hasEnded = forward.isCut || backward.isCut || (forward.end === 'passed' && backward.end === 'passed');
     if (!hasEnded || forward.segments.length + backward.segments.length > 0) return false;
-    dialler.reset();
+    this.#resetDialler();
     this.#acceptor?.reset();
     return true;
+  }
+
+  #resetDialler(): void {
+    if (this.#isReset) return;
+    this.#isReset = true;
+    this.#ends.dialler.reset();
+    this.#ends.onLoss();
   }
 
   #watch(sender: RelayedConnection, flow: Flow, from: NodeId, to: NodeId): void {
@@ -95,7 +105,7 @@ export class HeldConnection {
     sender.onData = (bytes) => {
       const segment: Segment = { bytes, state: 'open' };
       const decide = (state: Segment['state']): boolean => {
-        segment.state = state;
+        if (segment.state === 'open') segment.state = state;
         this.#pass(flow);
         return segment.state === 'written';
       };

@@ -4,7 +4,7 @@ import { type Cluster, type NodeExit, NodeStartError } from '../../cluster/clust
 import type { Stepper } from '../../disks/stepper.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Crash, ExceededLimit } from '../../formats/recording/program-run.ts';
-import type { ClockedCluster, MessageListener } from '../clocked/clocked-cluster.ts';
+import type { ClockedCluster, KnownElections, MessageListener } from '../clocked/clocked-cluster.ts';
 import { tickMs } from '../clocked/executor.ts';
 import type { Loss } from './held-connection.ts';
 import { RealNode, type Surroundings } from './real-node.ts';
@@ -25,7 +25,7 @@ const workPerMs = 15_000;
 
 export interface RealOptions {
   readonly loss: Loss;
-  readonly electionMsMax: number;
+  readonly elections: KnownElections;
   /** False if the nodes do not promise to survive a power cut. They are then only killed. */
   readonly survivesPowerCuts: boolean;
 }
@@ -35,7 +35,7 @@ export class RealCluster implements ClockedCluster, Surroundings {
   readonly reportsCommands = false;
   readonly hidesState = true;
   readonly token: string;
-  readonly electionMsMax: number;
+  readonly elections: KnownElections;
   readonly trace = { events: [], steps: [], applied: [], crashes: [], deadlocks: [] };
   readonly network: StreamNetwork;
   crash: Crash | undefined;
@@ -52,7 +52,7 @@ export class RealCluster implements ClockedCluster, Surroundings {
     this.#cluster = cluster;
     this.#options = options;
     this.token = cluster.token;
-    this.electionMsMax = options.electionMsMax;
+    this.elections = options.elections;
     this.network = new StreamNetwork(steppers, options.loss);
     this.#nodes = new Map(
       [...steppers].map(([id, stepper]) => [id, new RealNode(id, stepper, cluster.endpoint(id, 'observer'), this)]),
@@ -71,6 +71,15 @@ export class RealCluster implements ClockedCluster, Surroundings {
 
   intercept(listener: MessageListener): void {
     this.network.listener = listener;
+  }
+
+  callFrom(id: NodeId): Disposable {
+    this.network.caller = id;
+    return { [Symbol.dispose]: () => (this.network.caller = undefined) };
+  }
+
+  isRedialling(from: NodeId, to: NodeId): boolean {
+    return this.network.isRedialling(from, to);
   }
 
   takeApplied(): [] {

@@ -21,6 +21,8 @@ import type { RealOptions } from './real-cluster.ts';
 const timeoutFactor = 0.3;
 /** With real clocks, a scenario often misses its state. */
 const realClockAttempts = 3;
+/** Resets keep closer to a scenario, so they get a second chance. */
+const calibrationAttempts = ['reset', 'reset', 'delay'] as const;
 /** The lab's own thread becomes the limit beyond this. Each lane of containers takes seconds to create. */
 const lanesMax = { process: 4, docker: 2 };
 
@@ -48,10 +50,11 @@ export class SteppedNodes implements ClockedSimulator, AsyncDisposable {
     const nodes = unlessCalibrated.use(
       new SteppedNodes(node, pool, electionMs[1], await fixedSizeOf(node.spec), await unsupportedFaultsOf(adapter)),
     );
-    let problem = await nodes.#calibrate();
-    if (problem?.mayNeedConnections === true && !context.signal.aborted) {
-      nodes.#options = { ...nodes.#options, loss: 'delay' };
+    let problem: Miscalibration | undefined;
+    for (const loss of calibrationAttempts) {
+      nodes.#options = { ...nodes.#options, loss };
       problem = await nodes.#calibrate();
+      if (problem?.mayNeedConnections !== true || context.signal.aborted) break;
     }
     if (problem !== undefined) return { reason: problem.reason, remedy: problem.remedy };
     unlessCalibrated.move();
@@ -70,7 +73,7 @@ export class SteppedNodes implements ClockedSimulator, AsyncDisposable {
     this.survivesRestarts = !unsupportedFaults.includes('kill');
     this.#pool = pool;
     this.#hasExactStatus = spec.adapter === undefined;
-    this.#options = { loss: 'reset', electionMsMax, survivesPowerCuts: !unsupportedFaults.includes('power-cut') };
+    this.#options = { loss: 'reset', elections: { timeoutMsMax: electionMsMax, hasLoyalVoters: false }, survivesPowerCuts: !unsupportedFaults.includes('power-cut') };
   }
 
   async runClocked(scenario: Scenario, options: ClockedOptions = {}): Promise<ClockedRun> {
@@ -110,7 +113,8 @@ export class SteppedNodes implements ClockedSimulator, AsyncDisposable {
     const nodes = this.fixedSize ?? 3;
     const result = await this.#pool.lend({ nodes }, { ...this.#options, stepping: 'stepped' }, (cluster) => calibrate(cluster, nodes));
     if ('reason' in result) return result;
-    this.features = result;
+    this.features = result.features;
+    this.#options = { ...this.#options, elections: { ...this.#options.elections, hasLoyalVoters: result.hasLoyalVoters } };
     return undefined;
   }
 }

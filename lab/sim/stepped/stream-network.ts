@@ -10,6 +10,9 @@ import { handlerMsMax } from '../clocked/turn.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
 import { type Chunk, HeldConnection, type Loss } from './held-connection.ts';
 
+/** The time that a node gets to notice a reset and to dial again. It is below the shortest election timeout. */
+const redialMsMax = 200;
+
 interface OpenCall {
   readonly call: OpaqueCall;
   readonly caller: NodeId;
@@ -18,14 +21,22 @@ interface OpenCall {
   readonly untilNs: number;
 }
 
+const linkOf = ({ from, to }: Pick<Chunk, 'from' | 'to'>): string => `${from} ${to}`;
+
 export class StreamNetwork {
   /** Without a listener, everything is delivered at once. */
   listener: MessageListener | undefined;
+  /** While one node's clock runs, all that it writes are requests, and all that it gets are responses. */
+  caller: NodeId | undefined;
   /** How many chunks the nodes have written to each other. */
   chunks = 0;
   readonly #steppers: ReadonlyMap<NodeId, Stepper>;
   readonly #connections = new Set<HeldConnection>();
   readonly #calls = new Set<OpenCall>();
+  /** The nodes that dial their peers as soon as they start. The others dial when they have a message. */
+  readonly #eager = new Set<NodeId>();
+  /** For each link whose connection is gone: until when its dialler may be about to open another, on its own clock. */
+  readonly #redialsUntilNs = new Map<string, number>();
   #written: Chunk[] = [];
   #abandoned: OpaqueCall[] = [];
 
@@ -39,8 +50,16 @@ export class StreamNetwork {
       stepper.onDial = (to, dialler) => {
         const target = steppers.get(to);
         const dial = () => (target?.isAttached === true ? target.dial('listenPeer') : undefined);
-        this.#connections.add(new HeldConnection({ from, to, dialler, dial, loss, onChunk }));
+        const onLoss = (): void => void this.#redialsUntilNs.set(linkOf({ from, to }), stepper.nowNs + redialMsMax * nsPerMs);
+        if (this.listener === undefined) this.#eager.add(from);
+        this.#redialsUntilNs.delete(linkOf({ from, to }));
+        this.#connections.add(new HeldConnection({ from, to, dialler, dial, loss, onChunk, onLoss }));
       };
+  }
+
+  isRedialling(from: NodeId, to: NodeId): boolean {
+    const untilNs = this.#redialsUntilNs.get(linkOf({ from, to })) ?? 0;
+    return this.#eager.has(from) && (this.#steppers.get(from)?.nowNs ?? Infinity) < untilNs;
   }
 
   /** Hands over what the nodes have written. Call it while they are quiet. It may give them new input. */
@@ -60,25 +79,26 @@ export class StreamNetwork {
     }
     for (const call of this.#abandoned.splice(0)) listener.abandoned(call);
     // In the order of the nodes, and not in that of their processes' turns on the CPU.
-    const messages = Map.groupBy(written, ({ from, to }) => `${from} ${to}`);
+    const messages = Map.groupBy(written, linkOf);
     for (const key of [...messages.keys()].toSorted()) this.#send(listener, messages.get(key) ?? []);
   }
 
   #send(listener: MessageListener, chunks: readonly Chunk[]): void {
     const { from = '', to = '' } = chunks[0] ?? {};
-    const answered = this.#callBetween(to, from);
+    const answered = from === this.caller ? undefined : this.#callBetween(to, from);
     if (answered !== undefined) this.#calls.delete(answered);
+    const isResponse = answered !== undefined || to === this.caller;
     // Only the node itself can give up a call.
-    const call = answered?.call ?? { end: () => undefined };
+    const request = isResponse ? undefined : { end: () => undefined };
     listener.sent({
       from,
       to,
-      call,
-      isResponse: answered !== undefined,
+      call: request ?? answered?.call,
+      isResponse,
       fromClerk: undefined,
       deliver: () => {
         const hasArrived = chunks.map((chunk) => chunk.deliver()).includes(true);
-        if (answered === undefined) this.#open({ call, caller: from, callee: to }, hasArrived);
+        if (request !== undefined) this.#open({ call: request, caller: from, callee: to }, hasArrived);
       },
       drop() {
         for (const chunk of chunks) chunk.drop();
