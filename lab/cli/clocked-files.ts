@@ -1,13 +1,9 @@
 /** `replay` and `test --plan` for a scenario with separate clocks. Only such a file loads the stages, which is slow. */
 import { commandFor, describeNode, type NodeSpec } from '../cluster/node-spec.ts';
-import { isScenarioFile } from '../formats/plan/scenario/scenario-file.ts';
 import { openResultsFolder } from '../hosts/project/own-folders.ts';
-import { parseScenario } from '../scenario/parse-scenario.ts';
-import { hasSeparateClocks } from '../scenario/read-lines.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import type { VerifyOutcome } from '../stages/run-stages.ts';
 import type { Stage } from '../stages/stage.ts';
-import { readText } from '../support/read-text.ts';
 import { shellWord } from '../support/shell-word.ts';
 import { interruptSignal } from './interrupt.ts';
 import { logLine } from './log-line.ts';
@@ -19,12 +15,6 @@ export interface ClockedFile {
   readonly file: string;
   readonly scenario: Scenario;
   readonly testbed: Testbed<Simulator>;
-}
-
-/** Returns undefined unless the file is a scenario with separate clocks. */
-export async function readClocked(file: string): Promise<Scenario | undefined> {
-  const text = isScenarioFile(file) ? await readText(file, 'the scenario', 1) : '';
-  return hasSeparateClocks(text) ? parseScenario(text, { file }) : undefined;
 }
 
 export async function clockedTestbed(spec: NodeSpec): Promise<Testbed<Simulator>> {

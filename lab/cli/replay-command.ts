@@ -16,7 +16,7 @@ import { basePlan, runOfFile } from '../stages/cluster/plan-run.ts';
 import { recordedNode, recordOfRun } from '../prepare/recorded-node.ts';
 import { usage } from '../support/lab-error.ts';
 import { readText } from '../support/read-text.ts';
-import { clockedTestbed, readClocked, runClockedFile } from './clocked-files.ts';
+import { clockedTestbed, runClockedFile } from './clocked-files.ts';
 import { executeRun } from './cluster-front.ts';
 import { interruptSignal } from './interrupt.ts';
 import {
@@ -31,6 +31,7 @@ import { replayRun, replaySavedRun } from './replay-run.ts';
 import { addReproducerOptions, shrinkDefaults } from './reproducer-options.ts';
 import { logLine } from './log-line.ts';
 import { migrateShrunkHeader } from '../formats/migrate/scenario.ts';
+import { readClocked } from '../prepare/read-clocked.ts';
 
 interface ReplayOptions extends RunFlags, ExpectedFailuresOptions {
   readonly times: number;

@@ -14,6 +14,7 @@ import {
 import { isScenarioFile } from '../formats/plan/scenario/scenario-file.ts';
 import { findNode } from '../prepare/find-node.ts';
 import { openResultsFolder } from '../hosts/project/own-folders.ts';
+import { readClocked } from '../prepare/read-clocked.ts';
 import type { ClusterRun } from '../stages/cluster/cluster-stage.ts';
 import { defaultRun } from '../stages/cluster/plan-request.ts';
 import { basePlan, generatedRun, manualRun, runOfFile, type WantedRun } from '../stages/cluster/plan-run.ts';
@@ -23,7 +24,7 @@ import { exitCodeOf, type StageResult } from '../stages/result.ts';
 import type { VerifyOutcome } from '../stages/run-stages.ts';
 import { defaultSearchMs } from '../stages/search/search.ts';
 import { usage } from '../support/lab-error.ts';
-import { clockedTestbed, readClocked, runClockedFile, type ClockedFile } from './clocked-files.ts';
+import { clockedTestbed, runClockedFile, type ClockedFile } from './clocked-files.ts';
 import { ClusterFront, executeRun } from './cluster-front.ts';
 import {
   addExpectedFailuresOptions,

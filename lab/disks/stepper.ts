@@ -12,7 +12,7 @@ import { RelayedConnection, type RelayCommand } from './relayed-connection.ts';
  * - `begin` has the wall time, or 0 for the machine's clock, and the peers' addresses.
  * - `skip` moves the clock by a time in which nothing is due. `run` runs the node for a time.
  * - `quiet` ends a run. It has the wall time, and the time until the next deadline.
- * - `dial` opens a connection to an address of the node. `accept` has the number of the peer that the node has dialled.
+ * - `dial` opens a connection to an address of the node. `accept` has the peer and the port that the node has dialled.
  * - `data`, `end` and `reset` concern a connection, in either direction.
  * - `problem` has a text.
  */
@@ -32,7 +32,7 @@ export interface StepperOptions {
   readonly program: string;
   /** Where the recorder connects to the lab. */
   readonly socketPath: string;
-  /** The addresses that the node dials, without its own. */
+  /** The addresses that the node dials, without its own. Port 0 stands for all ports of a peer that has its own IP address. */
   readonly peers: ReadonlyMap<NodeId, string>;
   readonly listenPeer: string;
   readonly listenClient: string;
@@ -40,8 +40,8 @@ export interface StepperOptions {
 
 export class Stepper implements Disposable {
   readonly options: StepperOptions;
-  /** Gets each connection that the node opens to a peer. */
-  onDial: ((to: NodeId, connection: RelayedConnection) => void) | undefined;
+  /** Gets each connection that the node opens to a peer, and the address unless that is a proxy's. */
+  onDial: ((to: NodeId, connection: RelayedConnection, address: string | undefined) => void) | undefined;
   /** Is called whenever the lab writes to the node as a client. */
   onRequest: (() => void) | undefined;
   /** Replaces the cluster's setting from the next start on, so that one cluster can serve several scenarios. */
@@ -133,10 +133,10 @@ export class Stepper implements Disposable {
     this.#hasInput = true;
   }
 
-  dial(port: 'listenPeer' | 'listenClient'): RelayedConnection {
+  dial(address: string): RelayedConnection {
     const id = (this.#nextId += 2);
     const connection = this.#open(id);
-    if (this.isAttached) this.#send('dial', id, packed(this.options[port]));
+    if (this.isAttached) this.#send('dial', id, packed(address));
     else queueMicrotask(() => this.#take('reset', id, Buffer.alloc(0)));
     return connection;
   }
@@ -145,7 +145,7 @@ export class Stepper implements Disposable {
   async dialAsClient(port: 'listenPeer' | 'listenClient'): Promise<Socket> {
     await this.attached;
     await this.run(0);
-    return this.dial(port).asSocket(() => {
+    return this.dial(this.options[port]).asSocket(() => {
       void this.run(0);
       this.onRequest?.();
     });
@@ -227,8 +227,8 @@ export class Stepper implements Disposable {
       this.#connections.delete(id);
       connection?.onReset?.();
     } else if (kind === 'accept') {
-      const to = [...this.options.peers.keys()][data.readUInt32LE()];
-      if (to !== undefined) this.onDial?.(to, this.#open(id));
+      const [to = '', address = ''] = [...this.options.peers][data.readUInt32LE(0)] ?? [];
+      this.onDial?.(to, this.#open(id), address.endsWith(':0') ? address.replace(/0$/, String(data.readUInt32LE(4))) : undefined);
     } else if (kind === 'problem') this.problem ??= data.toString();
     else if (kind === 'quiet') this.#takeQuiet(data);
   }

@@ -1,6 +1,7 @@
 /** Runs a scenario on a cluster of its own, and derives the scenario's outcome. */
 import { isFailure } from '../check/check-result.ts';
 import { withoutFeature } from '../check/properties/skips.ts';
+import { readClocked } from '../prepare/read-clocked.ts';
 import { PreconditionError } from '../run/precondition-error.ts';
 import { RunOver } from '../run/run-over.ts';
 import { describeSkip, type Skip } from '../support/check-outcome.ts';
@@ -15,7 +16,7 @@ import { warnOnce } from './warn-once.ts';
 /** The result of `runScenario`, for `assertPassed` and `toPassScenario`. Only `passed` satisfies them. */
 export class ScenarioResult {
   readonly outcome: 'passed' | 'failed' | 'inconclusive' | 'skipped';
-  /** Undefined if the scenario was skipped. */
+  /** Undefined if the scenario was skipped, or has separate clocks. */
   readonly history: RunHistory | undefined;
   readonly #message: string;
 
@@ -39,7 +40,12 @@ export async function runScenario(
   scenario: ScriptedScenario | string,
   settings: NodeSettings = {},
 ): Promise<ScenarioResult> {
-  if (typeof scenario === 'string') return resultOf(scenario, await runPlan(scenario, settings));
+  if (typeof scenario === 'string') {
+    const clocked = await readClocked(scenario);
+    if (clocked === undefined) return resultOf(scenario, await runPlan(scenario, settings));
+    const { outcome, message } = await (await import('./run-clocked.ts')).runClocked(scenario, clocked, settings);
+    return new ScenarioResult(outcome, message);
+  }
   const { nodes } = settings as ClusterSettings;
   if (nodes !== undefined && nodes !== scenario.nodes)
     warnOnce(`runScenario ignores nodes: ${nodes}, because ${scenario.name} sets its own number of nodes.`);

@@ -10,14 +10,17 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { PEERS_MAX = 32, CONNECTIONS_MAX = 4096 };
+enum { PEERS_MAX = 32, LISTENERS_MAX = 128, CONNECTIONS_MAX = 4096 };
 
-static struct {
-  struct address address;
-  uint16_t port;
-  int listener;
-} peers[PEERS_MAX];
+static struct address peers[PEERS_MAX];
 static unsigned peer_count;
+
+static struct listener {
+  uint32_t peer;
+  uint16_t dialled_port, port;
+  int fd;
+} listeners[LISTENERS_MAX];
+static unsigned listener_count;
 
 static struct connection {
   uint32_t id; // Odd if the program has dialled, and even if the lab has.
@@ -32,23 +35,34 @@ static struct sockaddr_in socket_address(struct address address) {
   return (struct sockaddr_in){AF_INET, address.port, {address.host}};
 }
 
-bool add_peer(struct address peer) {
+void add_peer(struct address peer) {
+  if (peer_count < PEERS_MAX) peers[peer_count++] = peer;
+}
+
+// Returns the listener for an address of a peer, or NULL if the relay cannot have another.
+static struct listener *listener_for(uint32_t peer, uint16_t port) {
+  struct listener *listener = listeners;
+  for (; listener < listeners + listener_count; listener++)
+    if (listener->peer == peer && listener->dialled_port == port) return listener;
   struct sockaddr_in own = socket_address((struct address){htonl(INADDR_LOOPBACK)});
   socklen_t length = sizeof own;
-  int listener = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
-  if (peer_count == PEERS_MAX || bind(listener, (struct sockaddr *)&own, length) != 0) return false;
-  if (listen(listener, SOMAXCONN) != 0 || getsockname(listener, (struct sockaddr *)&own, &length) != 0) return false;
-  peers[peer_count].address = peer;
-  peers[peer_count].port = own.sin_port;
-  peers[peer_count++].listener = listener;
-  return true;
+  int fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
+  if (listener_count == LISTENERS_MAX || bind(fd, (struct sockaddr *)&own, length) != 0 ||
+      listen(fd, SOMAXCONN) != 0 || getsockname(fd, (struct sockaddr *)&own, &length) != 0) {
+    close(fd);
+    report_problem("dials an address for which the lab cannot listen");
+    return NULL;
+  }
+  listeners[listener_count++] = (struct listener){peer, port, own.sin_port, fd};
+  return listener;
 }
 
 bool redirect(struct address *address) {
-  for (unsigned i = 0; i < peer_count; i++) {
-    if (memcmp(&peers[i].address, address, sizeof *address) != 0) continue;
-    *address = (struct address){htonl(INADDR_LOOPBACK), peers[i].port};
-    return true;
+  for (uint32_t i = 0; i < peer_count; i++) {
+    if (peers[i].host != address->host || (peers[i].port != 0 && peers[i].port != address->port)) continue;
+    const struct listener *listener = listener_for(i, address->port);
+    if (listener != NULL) *address = (struct address){htonl(INADDR_LOOPBACK), listener->port};
+    return listener != NULL;
   }
   return false;
 }
@@ -108,16 +122,17 @@ void relay_message(enum message_kind kind, uint32_t id, const char *data, size_t
   }
 }
 
-static void accept_from(uint32_t peer) {
+static void accept_from(struct listener *listener) {
   static uint32_t next_id = 1;
-  int fd = accept4(peers[peer].listener, NULL, NULL, SOCK_NONBLOCK);
+  int fd = accept4(listener->fd, NULL, NULL, SOCK_NONBLOCK);
   if (fd < 0 && errno == EMFILE) {
     report_problem("opens more connections than the lab can relay");
-    close(peers[peer].listener);
-    peers[peer].listener = -1;
+    close(listener->fd);
+    listener->fd = -1;
   }
   if (fd < 0) return;
-  send_message(ACCEPT, next_id, &peer, sizeof peer);
+  uint32_t dialled[] = {listener->peer, ntohs(listener->dialled_port)};
+  send_message(ACCEPT, next_id, dialled, sizeof dialled);
   add_connection(next_id, fd);
   next_id += 2;
 }
@@ -155,19 +170,19 @@ static void serve(struct connection *connection, short events) {
 }
 
 bool relay(void) {
-  static struct pollfd polled[CONNECTIONS_MAX + PEERS_MAX];
+  static struct pollfd polled[CONNECTIONS_MAX + LISTENERS_MAX];
   unsigned count = connection_count;
   for (unsigned i = 0; i < count; i++) {
     const struct connection *connection = &connections[i];
     short events = (connection->has_program_ended ? 0 : POLLIN) | (has_output(connection) ? POLLOUT : 0);
     polled[i] = (struct pollfd){connection->fd, events};
   }
-  for (unsigned i = 0; i < peer_count; i++) polled[count + i] = (struct pollfd){peers[i].listener, POLLIN};
-  if (poll(polled, count + peer_count, 0) <= 0) return false;
+  for (unsigned i = 0; i < listener_count; i++) polled[count + i] = (struct pollfd){listeners[i].fd, POLLIN};
+  if (poll(polled, count + listener_count, 0) <= 0) return false;
   // Backwards, because a removal moves the last connection.
   for (unsigned i = count; i-- > 0;)
     if (polled[i].revents != 0) serve(&connections[i], polled[i].revents);
-  for (unsigned i = 0; i < peer_count; i++)
-    if (polled[count + i].revents != 0) accept_from(i);
+  for (unsigned i = 0; i < listener_count; i++)
+    if (polled[count + i].revents != 0) accept_from(&listeners[i]);
   return true;
 }

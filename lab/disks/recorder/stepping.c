@@ -77,7 +77,7 @@ static void begin(const char *data, size_t length, int64_t wall_ns) {
   for (size_t at = sizeof wall_ns; at < length; at += sizeof(struct address)) {
     struct address peer;
     memcpy(&peer, data + at, sizeof peer);
-    if (!add_peer(peer)) report_problem("has a network in which the lab cannot listen");
+    add_peer(peer);
   }
 }
 
@@ -173,9 +173,9 @@ static bool await_event(int64_t ns) {
   return true;
 }
 
-void step(bool is_holding_call) {
-  if (!is_running || is_holding_call) {
-    await_event(is_holding_call ? PAUSE_NS_MAX : NEVER);
+void step(void) {
+  if (!is_running) {
+    await_event(NEVER);
     return;
   }
   if (relay() || await_event(pause_ns)) return;

@@ -17,7 +17,7 @@ extern bool has_own_clock;
 
 bool begin_stepping(const char *socket_path);
 // Call this whenever no thread has anything to report. Returns when one may have.
-void step(bool is_holding_call);
+void step(void);
 void send_message(enum message_kind kind, uint32_t connection, const void *data, size_t length);
 // Tells the lab why the program may not follow its clock. `what` completes the sentence "The node …".
 void report_problem(const char *what);
@@ -105,8 +105,8 @@ struct __attribute__((packed)) address {
   uint16_t port;
 };
 
-// Listens in place of a peer. The lab numbers the peers in the order of these calls.
-bool add_peer(struct address peer);
+// The lab numbers the peers in the order of these calls. Port 0 stands for all ports.
+void add_peer(struct address peer);
 // Replaces a peer's address with that of its listener. Returns false for any other address.
 bool redirect(struct address *address);
 void relay_message(enum message_kind kind, uint32_t connection, const char *data, size_t length);

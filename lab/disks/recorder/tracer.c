@@ -225,7 +225,7 @@ void trace(bool steps) {
     bool is_holding = advance();
     pid_t thread = waitpid(-1, &status, __WALL | (is_holding || steps ? WNOHANG : 0));
     if (thread > 0) on_status(thread, status, steps);
-    else if (thread == 0 && steps) step(is_holding);
+    else if (thread == 0 && steps) step();
     else if (thread == 0) sigtimedwait(&child_signal, NULL, &poll_interval);
     else if (errno == ECHILD) break;
   }

@@ -31,7 +31,8 @@ export async function createSteppers(
     await Promise.all([chmod(program, 0o755), chown(folder, user.uid, user.gid)]);
   }
   for (const node of nodes) {
-    const { peers: all, listenPeer, listenClient } = addressesOf(node);
+    const { ips, peers: assigned, listenPeer, listenClient } = addressesOf(node);
+    const all = ips === undefined ? assigned : ips.entries().map(([peer, ip]) => [peer, `${ip}:0`] as const);
     const peers = new Map([...all].filter(([peer]) => peer !== node));
     const options = { stepping, program, socketPath: join(folder, node), peers, listenPeer, listenClient };
     steppers.set(node, resources.use(await Stepper.create(options)));

@@ -3,7 +3,7 @@ import { LineError, type Line, type Nodes } from '../line.ts';
 import { keyOf } from './operations.ts';
 
 /** Until when `run` can run a node's clock. */
-const goals = ['campaigns', 'commits', 'catches-up'] as const;
+const goals = ['campaigns', 'commits', 'applies', 'catches-up'] as const;
 
 /** Where a goroutine can stall: before `Lock`, after `Unlock`, before `Call`, before a send, and at its start. */
 export const stallPoints = ['lock', 'unlock', 'call', 'send', 'go'] as const;

@@ -59,12 +59,16 @@ export interface SteppedNode {
   readonly output: { readonly log: string; readonly tail: string };
   /** Without this capability, a line `stall` does not succeed. */
   readonly goroutines: StallableGoroutines | undefined;
+  /** For how long on its clock the node may sleep in the middle of its work, if that is longer than a heartbeat interval. */
+  readonly napMsMax?: number;
   /** The start may need time on the node's clock. */
   start(): void;
   /** Does nothing to a node that is down. */
   kill(): void;
   /** Makes a node that is down lose what it has not flushed. */
   cutPower(): void;
+  /** Blocks the node's writes and flushes until it is killed, or lets them go on. Returns whether the disk can stall. */
+  stallDisk?(isStalled: boolean): boolean;
   /** Sends a request of the node contract to a node that is up. If the node ends first, there is no response. */
   serve(request: Omit<EndpointRequest, 'timeoutMs'>, onResponse: (response?: EndpointResponse) => void): void;
 }

@@ -84,7 +84,7 @@ export class ClockedNode {
   /** Polls a node whose clock is stopped. Some designs respond only on their next timer. */
   async refresh(): Promise<void> {
     await this.poll();
-    while (this.#polledNs !== undefined && this.blockedMs < refreshMsMax) await this.clock.advance(1);
+    while (this.#polledNs !== undefined && this.blockedMs < (this.process.napMsMax ?? refreshMsMax)) await this.clock.advance(1);
   }
 
   async write({

@@ -108,6 +108,7 @@ function clauseOf(
     case 'inject':
       if (action.fault.kind === 'partition')
         return `${node} is cut off from the other nodes, even when the network heals`;
+      if (action.fault.kind === 'stalled-disk') return `The disk of ${listed(targets.nodes)} stalls`;
       if (action.fault.kind === 'snapshot') return `${node} takes a snapshot of what it has applied`;
       return `${node} ${action.fault.kind === 'power-cut' ? 'loses power' : 'is killed'}`;
     case 'restart':

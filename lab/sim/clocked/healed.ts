@@ -27,6 +27,7 @@ export async function runUntil(
   for (const node of executor.nodes) {
     node.stalls.disarm();
     node.resume();
+    node.process.stallDisk?.(false);
   }
   await executor.messages.release();
   await executor.clerks?.heal();

@@ -65,7 +65,7 @@ export class LineRunner {
       case 'run-until':
         return inTurn((turn) =>
           turn[
-            ({ campaigns: 'campaign', commits: 'commit', 'catches-up': 'catchUp' } as const)[action.goal]
+            ({ campaigns: 'campaign', commits: 'commit', applies: 'apply', 'catches-up': 'catchUp' } as const)[action.goal]
           ](),
         );
       case 'run-round-trips':
@@ -153,7 +153,8 @@ export class LineRunner {
     if (fault.kind === 'snapshot') {
       await node.requestSnapshot();
       await node.clock.advance(reactionMs);
-    } else if (fault.kind === 'partition') this.#executor.isolated.add(node);
+    } else if (fault.kind === 'stalled-disk') return node.process.stallDisk?.(true) ?? false;
+    else if (fault.kind === 'partition') this.#executor.isolated.add(node);
     else this.#executor.kill(node);
     if (fault.kind === 'power-cut') node.process.cutPower();
     return true;

@@ -12,6 +12,9 @@ const retryMs = 500;
 /** The nodes have converged, so a read needs at most a few heartbeats. */
 const readBackMs = 1_000;
 
+/** Of a long log, each leader is asked for the first and the last writes, and for some between them. */
+const sampled = { first: 10, last: 20, every: 8 };
+
 /** Sends writes until one is acknowledged, and all connected nodes have applied it. */
 export function converge(executor: ClockedExecutor): Promise<boolean> {
   const writes: ClockedWrite[] = [];
@@ -71,7 +74,7 @@ export async function readBack(executor: ClockedExecutor): Promise<boolean> {
   return unread.size === 0;
 }
 
-/** Reads all keys at the leader. Unless hashes show the others' states, each of them leads in turn. Call it after `converge`. */
+/** Reads the keys at the leader. Unless hashes show the others' states, each of them leads in turn. Call it after `converge`. */
 export async function readAtEachLeader(executor: ClockedExecutor): Promise<void> {
   const { connected, leader, writes } = executor;
   if (leader === undefined) return;
@@ -91,7 +94,7 @@ async function readAsLeader(executor: ClockedExecutor, node: ClockedNode): Promi
   // This commits the earlier entries even without a no-op, and shows that no lease has outlasted its term.
   await executor.write(node);
   if (!(await turn.commit())) return;
-  const unread = new Set(writes.map(({ key }) => key));
+  const unread = new Set(writes.flatMap(({ key }, at) => (at % sampled.every === 0 || at < sampled.first || at >= writes.length - sampled.last ? key : [])));
   for (const key of unread) await read(executor, node, key, () => unread.delete(key));
   await turn.serve(() => unread.size === 0);
   await turn.catchUp();

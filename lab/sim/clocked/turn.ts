@@ -70,6 +70,14 @@ export class Turn {
     return write === undefined || write.outcome === 'acknowledged';
   }
 
+  /** Ends when the node has applied any further entry. */
+  async apply(): Promise<boolean> {
+    const node = this.#node;
+    await node.refresh();
+    const { applied } = node;
+    return this.#until(() => node.applied > applied, replicationMsMax);
+  }
+
   async catchUp(): Promise<boolean> {
     const [node, peers] = [this.#node, this.#peers];
     const hasCommitted = await this.commit();

@@ -193,9 +193,12 @@ const rulesOfSituations: Partial<typeof rulesByName> = {
   },
 };
 
-/** These are about what course code does not have: reads, responses to clients, and pre-vote. */
+/** These are about what course code does not have: reads, responses to clients, pre-vote, batches and a disk. */
 const rulesOfServers: Partial<typeof rulesByName> = {
+  election: { 'two-candidates': ['one-vote-a-term'], 'late-pre-vote': ['elected-by-quorum'] },
   replication: {
+    'overtaken-candidate': ['votes-for-newer-logs'],
+    'figure-8-in-batches': ['commits-own-term'],
     'surviving-entry': ['no-means-never'],
     'read-at-deposed-leader': [],
     'read-at-minority': [],
@@ -205,6 +208,9 @@ const rulesOfServers: Partial<typeof rulesByName> = {
   },
   persistence: {
     'read-after-restart': [],
+    'vote-before-flush': ['durable-before-said'],
+    'acknowledgement-before-flush': ['durable-before-said'],
+    'commit-before-flush': ['durable-before-said'],
     'vote-before-late-campaign': ['votes-remembered'],
     'own-vote-before-late-campaign': ['votes-remembered'],
   },

@@ -4,7 +4,7 @@ import { listNeighbours } from '../../scenario/generate/separate-clocks/list-nei
 import { neighbourMoves } from '../../scenario/generate/separate-clocks/neighbour-moves.ts';
 import { scenarioFrom } from '../../scenario/parse-scenario.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
-import { raftTopics, type Topic } from '../../scenario/topics.ts';
+import { raftTopics, type Topic, topicOf } from '../../scenario/topics.ts';
 import { byWeight, inTurns } from './choose-neighbours.ts';
 import { realScenarios } from './handwritten.ts';
 import { type CounterexampleTest, generatedNames, type NamedTest, neighbourOf, testNamed } from './tests.ts';
@@ -12,6 +12,7 @@ import { type CounterexampleTest, generatedNames, type NamedTest, neighbourOf, t
 /** How many of each kind follow the handwritten scenarios of a topic, if there is time. */
 const generated = { neighbours: 40, episodes: 16 };
 const thoroughEffort = 10;
+const writesScale = 12;
 const { place: _place, point: _point, stall: _stall, 'long-stall': _long, ...movesWithoutStalls } = neighbourMoves;
 
 /** Returns the handwritten scenarios, and then the generated ones. The topics take turns, because time may end the list. */
@@ -21,7 +22,8 @@ export function usualRealTests(isThorough: boolean): CounterexampleTest[] {
     neighboursIn(topic, effort * generated.neighbours),
     generatedNames(topic, 'episode', effort * generated.episodes).flatMap((name) => expanded(testNamed(name))),
   ]);
-  const handwritten = realScenarios.map((each): CounterexampleTest => ({ kind: 'handwritten', ...each }));
+  const byTopic = Map.groupBy(realScenarios, ({ topic }) => topic).values();
+  const handwritten = inTurns(byTopic).map((each): CounterexampleTest => ({ kind: 'handwritten', ...each }));
   return [...handwritten, ...inTurns(variations)];
 }
 
@@ -46,10 +48,13 @@ function neighboursIn(topic: Topic, count: number): CounterexampleTest[] {
 
 /**
  * Real nodes have no goroutines to stall, but they have disks. So each restart follows a power cut, which shrinking
- * removes if the harm does not need it.
+ * removes if the harm does not need it. And many keep a few dozen entries behind a snapshot, so a follower must lack more
+ * than that to be sent one.
  */
 export function forRealNodes(scenario: Scenario): Scenario {
+  const scale = topicOf(scenario) === 'snapshots' ? writesScale : 1;
   const lines = scenario.actions.flatMap(({ kind, text }, at) => {
+    if (kind === 'send') return text.replace(/\b[3-8](?= writes)/, (count) => String(scale * Number(count)));
     if (kind === 'stall' || kind === 'resume') return [];
     const cut = text.replace(/^(?:try )?restart (n\d)$/, 'power-cut $1');
     const isCut = scenario.actions.slice(0, at).some((earlier) => earlier.text.endsWith(cut));

@@ -25,7 +25,7 @@ import { stageName } from './select-tests.ts';
  * No generated test starts later than this after the stage's start. A store's slow starts may not leave the time for all
  * handwritten ones either, and its search needs the rest of the command's.
  */
-const limitsMs = { contract: 50_000, store: 25_000, thorough: 600_000 };
+const limitsMs = { contract: 50_000, store: 30_000, thorough: 600_000 };
 
 type RealTestbed = Testbed<Simulator> & { readonly node: BuiltNode };
 

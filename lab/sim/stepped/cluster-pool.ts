@@ -10,8 +10,8 @@ import { numberedNodes } from '../../scenario/node-ids.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import { RealCluster, type RealOptions } from './real-cluster.ts';
 
-/** More than any scenario writes, and no more than a node may allocate in advance. */
-const neverCompacts = 10_000;
+/** More than any scenario writes. It is no higher, because a node may keep a share of it behind each snapshot. */
+const neverCompacts = 250;
 /** The clocks start up to this far apart, because many nodes seed their random numbers with the time. */
 const offsetMsMax = 20;
 

@@ -113,6 +113,16 @@ export class RealCluster implements ClockedCluster, Surroundings {
     if (this.#options.survivesPowerCuts) await this.#cluster.cutPower(id);
   }
 
+  /** A thread that waits for a loop device would count as busy, so only a recorded disk can stall. */
+  stallDisk({ id, stepper }: RealNode, isStalled: boolean): boolean {
+    if (this.#cluster.recording?.(id) === undefined) return false;
+    this.enqueue(async () => {
+      await (isStalled ? this.#cluster.stallDisk(id) : this.#cluster.resumeDisk(id));
+      stepper.wake();
+    });
+    return true;
+  }
+
   /** The first start is that of all nodes, because that is quicker, and because a store may need them all to be ready. */
   async start(first: RealNode): Promise<void> {
     const nodes = this.#hasStarted ? [first] : [...this.#nodes.values()];

@@ -22,6 +22,7 @@ export interface Surroundings {
   start(node: RealNode): Promise<void>;
   kill(node: RealNode): Promise<void>;
   cutPower(node: RealNode): Promise<void>;
+  stallDisk(node: RealNode, isStalled: boolean): boolean;
 }
 
 export class RealNode implements SteppedNode, SteppedClock {
@@ -29,6 +30,8 @@ export class RealNode implements SteppedNode, SteppedClock {
   readonly stepper: Stepper;
   readonly clock = this;
   readonly goroutines = undefined;
+  /** Some libraries measure the CPU against the clock. Abseil, which Node.js uses, sleeps for 255 ms before it gives up. */
+  readonly napMsMax = 300;
   state: SteppedNode['state'] = 'down';
   readonly #endpoint: Endpoint;
   readonly #cluster: Surroundings;
@@ -67,6 +70,10 @@ export class RealNode implements SteppedNode, SteppedClock {
 
   cutPower(): void {
     this.#cluster.enqueue(() => this.#cluster.cutPower(this));
+  }
+
+  stallDisk(isStalled: boolean): boolean {
+    return this.#cluster.stallDisk(this, isStalled);
   }
 
   serve(...[request, onResponse]: Parameters<SteppedNode['serve']>): void {

@@ -47,9 +47,9 @@ export class StreamNetwork {
       this.#written.push(chunk);
     };
     for (const [from, stepper] of steppers)
-      stepper.onDial = (to, dialler) => {
+      stepper.onDial = (to, dialler, address) => {
         const target = steppers.get(to);
-        const dial = () => (target?.isAttached === true ? target.dial('listenPeer') : undefined);
+        const dial = () => (target?.isAttached === true ? target.dial(address ?? target.options.listenPeer) : undefined);
         const onLoss = (): void => void this.#redialsUntilNs.set(linkOf({ from, to }), stepper.nowNs + redialMsMax * nsPerMs);
         if (this.listener === undefined) this.#eager.add(from);
         this.#redialsUntilNs.delete(linkOf({ from, to }));
