@@ -27,6 +27,7 @@ enum {
   // The pause between two looks at a busy program grows from the first of these to the second.
   PAUSE_NS_MIN = 30 * NS_PER_US,
   PAUSE_NS_MAX = 2 * NS_PER_MS,
+  RELAY_ROUNDS_MAX = 16,
 };
 
 struct header {
@@ -86,6 +87,13 @@ static void resume_program(void) {
   spin_began_ns = -1;
 }
 
+// Returns whether anything has moved. A program that writes without a pause must still get its commands.
+static bool relay_all(void) {
+  int rounds = 0;
+  while (rounds < RELAY_ROUNDS_MAX && relay()) rounds++;
+  return rounds > 0;
+}
+
 static void take_command(void) {
   struct header header;
   receive(&header, sizeof header);
@@ -99,6 +107,7 @@ static void take_command(void) {
   else if (header.kind == RUN) {
     is_running = true;
     left_ns = ns;
+    relay_all();
     resume_program();
   } else relay_message(header.kind, header.connection, data, header.length);
   if ((header.kind == SKIP || header.kind == RUN) && ns > 0) allowance_ns = ALLOWANCE_NS;
@@ -178,7 +187,7 @@ void step(void) {
     await_event(NEVER);
     return;
   }
-  if (relay() || await_event(pause_ns)) return;
+  if (await_event(pause_ns)) return;
   if (!is_asleep()) on_busy();
-  else if (!relay()) on_quiet();
+  else if (!relay_all()) on_quiet();
 }

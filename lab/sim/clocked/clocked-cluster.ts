@@ -47,8 +47,10 @@ export interface ClockedCluster {
 
 export interface KnownElections {
   readonly timeoutMsMax: number;
-  /** Whether a node refuses to vote soon after a heartbeat. */
-  readonly hasLoyalVoters: boolean;
+  /** For how long after a heartbeat a node refuses to vote. `Infinity` means until its own timeout. */
+  readonly loyalMs: number;
+  /** Whether a node responds without waiting for a timer. Its clock can then stand still, so that it does not time out. */
+  readonly respondsAtOnce: boolean;
 }
 
 export interface SteppedNode {

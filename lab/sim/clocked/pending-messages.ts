@@ -124,7 +124,8 @@ export class PendingMessages {
   }
 
   #handle(request: ClockedMessage): void {
-    const { callee, message } = request;
+    const { caller, callee, message } = request;
+    if (caller.leads) callee.ledNs = callee.clock.nowNs();
     this.#requestsAt.set(callee, this.requestsAt(callee) + 1);
     if (message.call !== undefined) this.#awaitHandler(request, message.call);
     message.deliver();

@@ -1,5 +1,7 @@
 /** The lines that run one node's clock. Each method returns whether its line succeeded. */
 import type { Interference } from '../../scenario/actions/clocks.ts';
+import { nsPerMs } from '../world/virtual-time.ts';
+import type { KnownElections } from './clocked-cluster.ts';
 import { tickMs, type ClockedExecutor } from './executor.ts';
 import type { ClockedDelivery, ClockedMessage } from './pending-messages.ts';
 import type { ClockedNode } from './clocked-node.ts';
@@ -7,7 +9,7 @@ import type { ClockedNode } from './clocked-node.ts';
 /** MIT's course allows this long for an election, so every timeout is shorter. */
 export const timeoutMsMax = 5_000;
 /** A node whose timeout is known gets this many for an election, because a pre-vote and its response can each be lost with a connection. */
-const timeoutsPerElection = 5;
+const timeoutsPerElection = 3.5;
 /** Must exceed the repair of a short log at one entry per heartbeat. */
 const replicationMsMax = 3_000;
 /** A key-value service reports no applied index, so its peers get this long to catch up: two of the course's heartbeats. */
@@ -28,6 +30,9 @@ export class Turn {
   readonly #timeoutMs: number;
   /** For how long each peer's clock has run since that peer last got a request. */
   readonly #waitedMs = new Map<ClockedNode, number>();
+
+  /** The peers that have got a request since their last poll. */
+  readonly #unpolled = new Set<ClockedNode>();
 
   /** Of the messages that were sent before the turn, only the node's requests to its peers are still on their way. */
   constructor(executor: ClockedExecutor, node: ClockedNode, peers: readonly ClockedNode[]) {
@@ -122,7 +127,8 @@ export class Turn {
       for (const peer of called) counts.set(peer, (counts.get(peer) ?? 0) + 1);
       if (leads && called.length > 0) await node.refresh();
     }
-    return counts.values().every((count) => count > 0);
+    // One peer may depose a leader before its connection to another is open.
+    return counts.values()[leads && !node.leads ? 'some' : 'every']((count) => count > 0);
   }
 
   /** Ends when the node has responded to all these requests. */
@@ -135,29 +141,41 @@ export class Turn {
     return true;
   }
 
-  /** Some designs refuse to vote soon after a heartbeat, so the voters time out before a second attempt. */
+  /** Some designs refuse to vote soon after a heartbeat, so the voters time out before a second attempt, unless that is known. */
   async #withVoters(attempt: () => Promise<boolean>): Promise<boolean> {
     const { elections } = this.#executor.cluster;
-    if (elections?.hasLoyalVoters === true && !this.#node.leads && this.#peers.some(knowsLeader))
-      await this.#timeOut(this.#peers.filter(knowsLeader));
-    else if (await attempt()) return true;
-    else await this.#timeOut(this.#peers);
+    if (elections !== undefined) {
+      await this.#endLoyalty(elections);
+      return attempt();
+    }
+    if (await attempt()) return true;
+    for (const peer of this.#peers) {
+      this.#executor.messages.drop(() => true);
+      const alone = new Turn(this.#executor, peer, []);
+      await alone.#until(() => !peer.leads && alone.#isSending(), timeoutMsMax);
+    }
+    this.#dropOthers();
     return attempt();
   }
 
-  async #timeOut(voters: readonly ClockedNode[]): Promise<void> {
-    const { messages, cluster } = this.#executor;
-    for (const voter of voters) {
-      messages.drop(() => true);
-      const alone = new Turn(this.#executor, voter, []);
-      if (cluster.elections === undefined) await alone.#until(() => !voter.leads && alone.#isSending(), this.#timeoutMs);
-      else {
-        // What a real node sends may be no more than a ping, so its status tells when it has timed out.
-        await alone.#until(() => !voter.leads, this.#timeoutMs);
-        const [{ term }, hadLeader] = [voter, knowsLeader(voter)];
-        await alone.#until(() => voter.term > term || (hadLeader && !knowsLeader(voter)), cluster.elections.timeoutMsMax);
-      }
+  /**
+   * Runs the voters for no longer than they are loyal, and connected to the node. A voter that times out alone would
+   * lose that connection, and might win the election when it asks again on the next.
+   */
+  async #endLoyalty({ loyalMs, timeoutMsMax: longestMs }: KnownElections): Promise<void> {
+    const [executor, node] = [this.#executor, this.#node];
+    const peers = this.#peers.filter(({ isUp }) => isUp);
+    if (loyalMs === 0 || (node.leads && peers.every(({ term }) => term <= node.term))) return;
+    const followers = peers.filter(({ leads }) => !leads);
+    for (const voter of followers.filter(knowsLeader)) {
+      const { term } = voter;
+      const leftMs = Math.min(loyalMs - (voter.clock.nowNs() - voter.ledNs) / nsPerMs, longestMs);
+      const turn = new Turn(executor, voter, loyalMs < Infinity || knowsLeader(node) ? [node] : []);
+      await turn.#until(() => voter.term > term || !knowsLeader(voter), leftMs);
     }
+    // A leader votes only after it has noticed that it reaches no majority.
+    for (const leader of 2 * (followers.length + 1) > executor.nodes.length ? [] : peers.filter(({ leads }) => leads))
+      await new Turn(executor, leader, []).#until(() => !leader.leads, this.#timeoutMs);
     this.#dropOthers();
   }
 
@@ -180,13 +198,28 @@ export class Turn {
       if (!peers.includes(caller === node ? callee : caller) || (caller !== node && callee !== node))
         return 'drop';
       const delivery = deliveryOf(message);
-      if (what === 'requests' && delivery === 'deliver') this.#waitedMs.set(callee, 0);
+      if (what === 'requests' && delivery === 'deliver') this.#renewTime(callee);
       return delivery;
     });
     await node.clock.advance(tickMs);
-    for (const peer of peers)
-      if (cluster.isRedialling?.(peer.id, node.id) === true) await peer.clock.advance(tickMs);
-      else if (messages.isHandling(peer, node)) await this.#runPeer(peer);
+    for (const peer of peers) {
+      const isHandling = messages.isHandling(peer, node);
+      if (cluster.isRedialling?.(peer.id, node.id) === true && (isHandling || !peer.leads)) await peer.clock.advance(tickMs);
+      else if (isHandling) await this.#awaitResponse(peer);
+    }
+  }
+
+  #renewTime(peer: ClockedNode): void {
+    // On a real leader's clock, heartbeats go out. The node's responses to them look like further requests.
+    const isRival = this.#executor.cluster.elections !== undefined && peer.leads && !this.#node.leads;
+    if (!isRival || !this.#waitedMs.has(peer)) this.#waitedMs.set(peer, 0);
+    this.#unpolled.add(peer);
+  }
+
+  async #awaitResponse(peer: ClockedNode): Promise<void> {
+    if (this.#executor.cluster.elections?.respondsAtOnce !== true) await this.#runPeer(peer);
+    // A poll gives the peer time only if it sleeps in the middle of its work.
+    else if (this.#unpolled.delete(peer)) await peer.refresh();
   }
 
   /** Advances a peer's clock, unless the peer could time out. */
@@ -199,11 +232,11 @@ export class Turn {
   }
 
   #isResponding(peer: ClockedNode): boolean {
-    const { messages } = this.#executor;
-    const hasTime = (this.#waitedMs.get(peer) ?? 0) < handlerMsMax;
+    const { messages, cluster } = this.#executor;
+    const hasTime = cluster.elections?.respondsAtOnce !== true && (this.#waitedMs.get(peer) ?? 0) < handlerMsMax;
     return (
       messages.sent.some(({ what, callee }) => what === 'responses' && callee === peer) ||
-      (hasTime && messages.isHandling(peer, this.#node))
+      ((hasTime || cluster.isRedialling?.(peer.id, this.#node.id) === true) && messages.isHandling(peer, this.#node))
     );
   }
 

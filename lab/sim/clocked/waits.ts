@@ -11,6 +11,7 @@ import { demand, runUntil } from './healed.ts';
 const stableMs = 1_000;
 
 export function waitForLeader(executor: ClockedExecutor): Promise<boolean> {
+  const lastingMs = executor.cluster.elections?.timeoutMsMax ?? stableMs;
   let stable = { term: -1, sinceMs: 0 };
   return demand(executor, (ms) => {
     const { leader, connected } = executor;
@@ -18,7 +19,7 @@ export function waitForLeader(executor: ClockedExecutor): Promise<boolean> {
       ({ term, blockedMs }) => term === leader?.term && blockedMs < stableMs / 2,
     );
     if (leader?.term !== stable.term) stable = { term: leader?.term ?? -1, sinceMs: ms };
-    return isFollowed && ms - stable.sinceMs >= stableMs
+    return isFollowed && ms - stable.sinceMs >= lastingMs
       ? undefined
       : 'the nodes do not agree on a lasting leader';
   });

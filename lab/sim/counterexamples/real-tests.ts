@@ -11,6 +11,8 @@ import { type CounterexampleTest, generatedNames, type NamedTest, neighbourOf, t
 
 /** How many of each kind follow the handwritten scenarios of a topic, if there is time. */
 const generated = { neighbours: 40, episodes: 16 };
+/** These can show only a stall, which is no failure on a stepped clock. */
+const aboutProgress = ['election/first-leader', 'election/failover', 'election/split-vote'];
 const thoroughEffort = 10;
 const writesScale = 12;
 const { place: _place, point: _point, stall: _stall, 'long-stall': _long, ...movesWithoutStalls } = neighbourMoves;
@@ -22,7 +24,7 @@ export function usualRealTests(isThorough: boolean): CounterexampleTest[] {
     neighboursIn(topic, effort * generated.neighbours),
     generatedNames(topic, 'episode', effort * generated.episodes).flatMap((name) => expanded(testNamed(name))),
   ]);
-  const byTopic = Map.groupBy(realScenarios, ({ topic }) => topic).values();
+  const byTopic = Map.groupBy(realScenarios.filter(({ name }) => !aboutProgress.includes(name)), ({ topic }) => topic).values();
   const handwritten = inTurns(byTopic).map((each): CounterexampleTest => ({ kind: 'handwritten', ...each }));
   return [...handwritten, ...inTurns(variations)];
 }

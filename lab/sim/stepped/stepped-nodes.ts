@@ -13,7 +13,7 @@ import { messageOf } from '../../support/lab-error.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { type ClockedOptions, type ClockedRun, runClocked } from '../clocked/run-clocked.ts';
 import type { ClockedSimulator } from '../simulator/simulator.ts';
-import { calibrate, type Miscalibration } from './calibrate.ts';
+import { type Calibration, Calibrator } from './calibrate.ts';
 import { ClusterPool } from './cluster-pool.ts';
 import type { RealOptions } from './real-cluster.ts';
 
@@ -50,12 +50,7 @@ export class SteppedNodes implements ClockedSimulator, AsyncDisposable {
     const nodes = unlessCalibrated.use(
       new SteppedNodes(node, pool, electionMs[1], await fixedSizeOf(node.spec), await unsupportedFaultsOf(adapter)),
     );
-    let problem: Miscalibration | undefined;
-    for (const loss of calibrationAttempts) {
-      nodes.#options = { ...nodes.#options, loss };
-      problem = await nodes.#calibrate();
-      if (problem?.mayNeedConnections !== true || context.signal.aborted) break;
-    }
+    const problem = await nodes.#calibrate(electionMs[0], context.signal);
     if (problem !== undefined) return { reason: problem.reason, remedy: problem.remedy };
     unlessCalibrated.move();
     return nodes;
@@ -73,7 +68,7 @@ export class SteppedNodes implements ClockedSimulator, AsyncDisposable {
     this.survivesRestarts = !unsupportedFaults.includes('kill');
     this.#pool = pool;
     this.#hasExactStatus = spec.adapter === undefined;
-    this.#options = { loss: 'reset', elections: { timeoutMsMax: electionMsMax, hasLoyalVoters: false }, survivesPowerCuts: !unsupportedFaults.includes('power-cut') };
+    this.#options = { loss: 'reset', elections: { timeoutMsMax: electionMsMax, loyalMs: Infinity, respondsAtOnce: true }, survivesPowerCuts: !unsupportedFaults.includes('power-cut') };
   }
 
   async runClocked(scenario: Scenario, options: ClockedOptions = {}): Promise<ClockedRun> {
@@ -109,20 +104,30 @@ export class SteppedNodes implements ClockedSimulator, AsyncDisposable {
     }
   }
 
-  async #calibrate(): Promise<Miscalibration | undefined> {
+  async #calibrate(shortestMs: number, signal: AbortSignal): Promise<Skip | undefined> {
     const nodes = this.fixedSize ?? 3;
-    const result = await this.#pool.lend({ nodes }, { ...this.#options, stepping: 'stepped' }, (cluster) => calibrate(cluster, nodes));
-    if ('reason' in result) return result;
-    this.features = result.features;
-    this.#options = { ...this.#options, elections: { ...this.#options.elections, hasLoyalVoters: result.hasLoyalVoters } };
-    return undefined;
+    let last: Calibration | undefined;
+    let loyalMs: number | undefined;
+    for (const loss of calibrationAttempts) {
+      last = await this.#pool.lend({ nodes }, { ...this.#options, loss, stepping: 'stepped' }, (cluster) =>
+        new Calibrator(cluster, nodes).run(loyalMs === undefined ? shortestMs : undefined),
+      );
+      loyalMs ??= last.loyalMs;
+      this.features = last.features;
+      const { elections } = this.#options;
+      const respondsAtOnce = elections.respondsAtOnce && last.hasCommitted;
+      this.#options = { ...this.#options, loss, elections: { ...elections, loyalMs: loyalMs ?? Infinity, respondsAtOnce } };
+      if (last.problem?.mayBeChance !== true || signal.aborted) break;
+    }
+    return last?.problem;
   }
 }
 
 async function whyNoRecorder({ kind }: BuiltNode): Promise<Skip | undefined> {
   const remedy = 'It needs Linux 5.3 or newer, a C compiler, and the permission to use ptrace (docs/reference/systems.md).';
   try {
-    if (kind === 'process' || (await isStatic(await workingRecorder()))) return void (await workingRecorder());
+    const program = await workingRecorder();
+    if (kind === 'process' || (await isStatic(program))) return undefined;
     return { reason: 'in containers, the recorder needs a static C library', remedy: 'Install one, such as glibc-static.' };
   } catch (error) {
     return { reason: `the recorder, which steps the clocks, is not available (${messageOf(error).trim()})`, remedy };

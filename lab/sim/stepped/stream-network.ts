@@ -59,7 +59,8 @@ export class StreamNetwork {
 
   isRedialling(from: NodeId, to: NodeId): boolean {
     const untilNs = this.#redialsUntilNs.get(linkOf({ from, to })) ?? 0;
-    return this.#eager.has(from) && (this.#steppers.get(from)?.nowNs ?? Infinity) < untilNs;
+    const hasReason = this.#eager.has(from) || this.#callBetween(to, from) !== undefined;
+    return hasReason && (this.#steppers.get(from)?.nowNs ?? Infinity) < untilNs;
   }
 
   /** Hands over what the nodes have written. Call it while they are quiet. It may give them new input. */
