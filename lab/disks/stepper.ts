@@ -48,6 +48,8 @@ export class Stepper implements Disposable {
   snapshotEntries: number | undefined;
   /** Why the node may not follow its clock, as the predicate of a sentence. */
   problem: string | undefined;
+  /** Grows whenever the node gets bytes or time. While it stays the same, so does the node. */
+  inputs = 0;
   readonly #server: Server;
   readonly #connections = new Map<number, RelayedConnection>();
   #recorder: Socket | undefined;
@@ -123,6 +125,7 @@ export class Stepper implements Disposable {
       this.#nowNs += ns;
       if (ms > 0) await sleep(ms);
     }
+    if (isReal || ns > 0) this.inputs += 1;
     this.#send('run', 0, int64(isReal ? 0 : ns));
     this.#hasInput = false;
     await run.promise;
@@ -130,6 +133,7 @@ export class Stepper implements Disposable {
 
   /** Makes the next run ask the recorder, which shows what the node has done by itself. */
   wake(): void {
+    this.inputs += 1;
     this.#hasInput = true;
   }
 
@@ -206,6 +210,7 @@ export class Stepper implements Disposable {
     if (skippedNs > 0) this.#send('skip', 0, int64(skippedNs));
     recorder.write(new Uint8Array(Uint32Array.of(kinds.indexOf(kind), id, data.length).buffer));
     recorder.write(data);
+    if (kind !== 'run' && kind !== 'skip') this.inputs += 1;
     this.#hasInput = true;
   }
 

@@ -93,6 +93,7 @@ int main(int count, char **arguments) {
   }
   if (disk && !open_controls(disk[2])) fail("cannot open the channel to the lab");
   if (disk && controls->is_bypassed) options.disk = NULL;
+  if (options.step) prefer_short_turns();
   if (options.disk || options.step) {
     start_tracer(options);
     if (!install_filter(options.disk != NULL, options.step != NULL)) fail("the seccomp filter was refused");

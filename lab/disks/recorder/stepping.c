@@ -11,6 +11,7 @@
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/signalfd.h>
+#include <sys/syscall.h>
 #include <sys/un.h>
 #include <unistd.h>
 
@@ -27,6 +28,7 @@ enum {
   // The pause between two looks at a busy program grows from the first of these to the second.
   PAUSE_NS_MIN = 30 * NS_PER_US,
   PAUSE_NS_MAX = 2 * NS_PER_MS,
+  TURN_NS = 500 * NS_PER_US,
   RELAY_ROUNDS_MAX = 16,
 };
 
@@ -114,6 +116,19 @@ static void take_command(void) {
   free(data);
 }
 
+void prefer_short_turns(void) {
+  // The kernel's `struct sched_attr`, with the ordinary policy. Kernels before 6.12 ignore the length of a turn.
+  struct {
+    uint32_t size, policy;
+    uint64_t flags;
+    int32_t nice;
+    uint32_t priority;
+    uint64_t turn_ns, deadline, period;
+  } attributes = {sizeof attributes, .nice = getpriority(PRIO_PROCESS, 0), .turn_ns = TURN_NS};
+  syscall(SYS_sched_setattr, 0, &attributes, 0);
+  prctl(PR_SET_TIMERSLACK, 1, 0, 0, 0);
+}
+
 bool begin_stepping(const char *socket_path) {
   struct sockaddr_un address = {AF_UNIX};
   strncpy(address.sun_path, socket_path, sizeof address.sun_path - 1);
@@ -127,7 +142,6 @@ bool begin_stepping(const char *socket_path) {
   struct rlimit files;
   if (getrlimit(RLIMIT_NOFILE, &files) == 0)
     setrlimit(RLIMIT_NOFILE, &(struct rlimit){files.rlim_max, files.rlim_max});
-  prctl(PR_SET_TIMERSLACK, 1, 0, 0, 0);
   take_command();
   return child_signals >= 0;
 }

@@ -145,7 +145,8 @@ function requestFor(command: Command, tag: number): SpawnRequest {
     environment,
     user: sandbox?.user,
     stdio,
-    isLowPriority: true,
+    // The lab waits for each step of a stepped node, so that node must not wait for the lab.
+    isLowPriority: command.stepper === undefined,
   };
 }
 

@@ -76,6 +76,8 @@ export interface SteppedNode {
 }
 
 export interface SteppedClock {
+  /** Set if `drain` awaits all nodes. They can then work on one round of messages side by side. */
+  readonly drainsAll?: true;
   nowNs(): number;
   /** Lets the node finish what takes no time. */
   drain(): Promise<void>;

@@ -79,9 +79,13 @@ export class PendingMessages {
 
   /** Decides the delivery of all requests, and then of all responses. What the nodes send in turn stays open. */
   async roundTrip(deliveryOf: (message: ClockedMessage) => ClockedDelivery): Promise<void> {
-    for (const what of ['requests', 'responses'])
-      for (const message of this.#take((each) => each.what === what))
-        await this.#settle(message, deliveryOf(message));
+    for (const what of ['requests', 'responses']) {
+      const messages = this.#take((each) => each.what === what);
+      for (const message of messages) {
+        const receiver = this.#settle(message, deliveryOf(message));
+        if (receiver.clock.drainsAll !== true || message === messages.at(-1)) await receiver.clock.drain();
+      }
+    }
   }
 
   drop(isLost: (message: ClockedMessage) => boolean): void {
@@ -99,7 +103,7 @@ export class PendingMessages {
   /** Delivers the held messages, and returns them. */
   async release(): Promise<ClockedMessage[]> {
     const held = this.#held.splice(0);
-    for (const message of held) await this.#settle(message, 'deliver');
+    for (const message of held) await this.#settle(message, 'deliver').clock.drain();
     return held;
   }
 
@@ -109,7 +113,8 @@ export class PendingMessages {
     return taken;
   }
 
-  async #settle(pending: ClockedMessage, delivery: ClockedDelivery): Promise<void> {
+  /** Returns the message's receiver. */
+  #settle(pending: ClockedMessage, delivery: ClockedDelivery): ClockedNode {
     const { what, caller, callee, message } = pending;
     if (delivery === 'wait') this.#sent.push(pending);
     else if (delivery === 'hold') this.#held.push(pending);
@@ -120,7 +125,7 @@ export class PendingMessages {
       this.responses += 1;
       message.deliver();
     }
-    await (what === 'requests' ? callee : caller).clock.drain();
+    return what === 'requests' ? callee : caller;
   }
 
   #handle(request: ClockedMessage): void {

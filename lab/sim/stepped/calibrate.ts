@@ -112,6 +112,7 @@ export class Calibrator {
     const moves = async (): Promise<boolean> => {
       const before = state();
       await sleep(Math.min(cluster.elections.timeoutMsMax, standstillMsMax));
+      for (const { id } of nodes) cluster.node(id).stepper.wake();
       for (const node of nodes) await node.poll();
       return state() !== before;
     };

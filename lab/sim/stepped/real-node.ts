@@ -1,5 +1,5 @@
 /** A process or a container, as the executor of separate clocks sees it. */
-import type { Endpoint } from '../../adapters/endpoint.ts';
+import type { Endpoint, EndpointResponse } from '../../adapters/endpoint.ts';
 import type { Stepper } from '../../disks/stepper.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { redact } from '../../support/secrets.ts';
@@ -29,6 +29,7 @@ export class RealNode implements SteppedNode, SteppedClock {
   readonly id: NodeId;
   readonly stepper: Stepper;
   readonly clock = this;
+  readonly drainsAll = true;
   readonly goroutines = undefined;
   /** Some libraries measure the CPU against the clock. Abseil, which Node.js uses, sleeps for 255 ms before it gives up. */
   readonly napMsMax = 300;
@@ -37,6 +38,9 @@ export class RealNode implements SteppedNode, SteppedClock {
   readonly #cluster: Surroundings;
   readonly #lines: string[] = [];
   readonly #timers = new Set<{ readonly atNs: number; readonly run: () => void }>();
+
+  /** The latest status, which holds until the node gets more input. */
+  #status: { readonly response: EndpointResponse; readonly inputs: number } | undefined;
 
   constructor(id: NodeId, stepper: Stepper, endpoint: Endpoint, cluster: Surroundings) {
     this.id = id;
@@ -77,18 +81,27 @@ export class RealNode implements SteppedNode, SteppedClock {
   }
 
   serve(...[request, onResponse]: Parameters<SteppedNode['serve']>): void {
-    this.#cluster.enqueue(() => this.send(request, onResponse));
+    const isStatus = request.path === '/status' && this.stepper.options.stepping === 'stepped';
+    if (isStatus && this.#status?.inputs === this.stepper.inputs) {
+      onResponse(this.#status.response);
+      return;
+    }
+    this.#cluster.enqueue(() =>
+      this.send(request, (response) => {
+        if (isStatus && response?.status === 200) this.#status = { response, inputs: this.stepper.inputs };
+        onResponse(response);
+      }),
+    );
   }
 
   /** Resolves when the node has got the request. */
   async send(...[request, onResponse]: Parameters<SteppedNode['serve']>): Promise<void> {
-    const written = Promise.withResolvers<undefined>();
-    const timer = setTimeout(written.resolve, unrelayedMs, undefined);
-    this.stepper.onRequest = () => written.resolve(undefined);
+    const written = Promise.withResolvers<'relayed' | 'unrelayed'>();
+    const timer = setTimeout(written.resolve, unrelayedMs, 'unrelayed');
+    this.stepper.onRequest = () => written.resolve('relayed');
     const ended = this.#endpoint.send({ ...request, timeoutMs: requestTimeoutMs }).then(onResponse, () => onResponse());
-    await Promise.race([written.promise, ended]);
+    if ((await Promise.race([written.promise, ended])) !== 'relayed') this.stepper.wake();
     clearTimeout(timer);
-    this.stepper.wake();
   }
 
   nowNs(): number {
