@@ -7,6 +7,9 @@ interface RecorderJobs {
 
 /** Returns the words that run a command under the recorder. There are none if it has no job. */
 export function recorderCommand(program: string, { disk, socketPath }: RecorderJobs): string[] {
-  const options = [...(disk ? ['--disk', ...disk] : []), ...(socketPath === undefined ? [] : ['--step', socketPath])];
+  const options = [
+    ...(disk ? ['--disk', ...disk] : []),
+    ...(socketPath === undefined ? [] : ['--step', socketPath]),
+  ];
   return options.length === 0 ? [] : [program, ...options, '--'];
 }

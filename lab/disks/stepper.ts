@@ -178,7 +178,11 @@ export class Stepper implements Disposable {
   #detach(): void {
     if (this.#recorder === undefined) return;
     this.#recorder.destroy();
-    [this.#recorder, this.#received, this.#attachment] = [undefined, Buffer.alloc(0), Promise.withResolvers()];
+    [this.#recorder, this.#received, this.#attachment] = [
+      undefined,
+      Buffer.alloc(0),
+      Promise.withResolvers(),
+    ];
     for (const id of this.#connections.keys()) this.#take('reset', id, this.#received);
     this.#endRun();
   }
@@ -233,7 +237,11 @@ export class Stepper implements Disposable {
       connection?.onReset?.();
     } else if (kind === 'accept') {
       const [to = '', address = ''] = [...this.options.peers][data.readUInt32LE(0)] ?? [];
-      this.onDial?.(to, this.#open(id), address.endsWith(':0') ? address.replace(/0$/, String(data.readUInt32LE(4))) : undefined);
+      this.onDial?.(
+        to,
+        this.#open(id),
+        address.endsWith(':0') ? address.replace(/0$/, String(data.readUInt32LE(4))) : undefined,
+      );
     } else if (kind === 'problem') this.problem ??= data.toString();
     else if (kind === 'quiet') this.#takeQuiet(data);
   }

@@ -59,12 +59,20 @@ export async function buildVirtualTestbed(
 }
 
 /** Builds what runs a scenario with separate clocks: the simulation if the node has one, and otherwise the real node. */
-export async function buildClockedTestbed(spec: NodeSpec, options: BuildOptions & { readonly signal: AbortSignal }): Promise<Testbed<Simulator>> {
+export async function buildClockedTestbed(
+  spec: NodeSpec,
+  options: BuildOptions & { readonly signal: AbortSignal },
+): Promise<Testbed<Simulator>> {
   const { kind } = spec.program;
-  const service = kind === 'course' ? await (await import('../teach/index.ts')).serviceTestbed(spec, options.signal) : undefined;
+  const service =
+    kind === 'course'
+      ? await (await import('../teach/index.ts')).serviceTestbed(spec, options.signal)
+      : undefined;
   if (service !== undefined) return service;
   if (spec.cluster !== 'auto') return buildRealTestbed(spec, options);
-  return kind === 'course' || kind === 'reference' ? buildVirtualTestbed(spec, options) : buildTestbed(spec, options);
+  return kind === 'course' || kind === 'reference'
+    ? buildVirtualTestbed(spec, options)
+    : buildTestbed(spec, options);
 }
 
 const simulate: Simulate<Simulator> = async (spec, options, built) => {

@@ -21,7 +21,8 @@ const suites: readonly Suite<Simulator>[] = [
   { stages: ['api'], load: async () => (await import('../conformance/api/index.ts')).apiChecks },
   {
     stages: ['scenarios'],
-    isDefault: (testbed) => ownCodeSimulator(testbed) !== undefined || clockFor(testbed, { kind: 'separate-clocks' }) === 'real',
+    isDefault: (testbed) =>
+      ownCodeSimulator(testbed) !== undefined || clockFor(testbed, { kind: 'separate-clocks' }) === 'real',
     load: async () => (await import('../sim/index.ts')).scenarios(),
   },
   {

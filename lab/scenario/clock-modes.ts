@@ -72,7 +72,9 @@ function clocksFor(action: Action): Settings['clocks'] | 'either' {
     case 'inject':
       if (action.fault.kind === 'partition')
         return action.fault.shape === 'isolate' && action.fault.others === undefined ? 'either' : 'shared';
-      return ['kill', 'power-cut', 'snapshot', 'stalled-disk'].includes(action.fault.kind) ? 'either' : 'shared';
+      return ['kill', 'power-cut', 'snapshot', 'stalled-disk'].includes(action.fault.kind)
+        ? 'either'
+        : 'shared';
     case 'wait':
       return [...nodeStates, 'leader', 'no-leader', 'responses'].includes(action.until) ? 'either' : 'shared';
     default:

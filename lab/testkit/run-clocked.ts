@@ -17,9 +17,14 @@ export async function runClocked(
   using time = outOfTime();
   const [spec, context] = [await specFrom(settings), await contextFrom(settings, time.signal)];
   const { scenarioFileStage } = await import('../sim/index.ts');
-  const stage = await scenarioFileStage(await buildClockedTestbed(spec, context), context, { file, scenario }).finally(() => time.signal.throwIfAborted());
+  const stage = await scenarioFileStage(await buildClockedTestbed(spec, context), context, {
+    file,
+    scenario,
+  }).finally(() => time.signal.throwIfAborted());
   const [outcome, screen] = [outcomeOf(stage), screenOf(stage)];
   if (outcome === 'passed') return { outcome, message: `${file} passed.\n\nTested: ${describeNode(spec)}` };
   const why = screen === undefined ? skippedChecks(stage).map(describeSkip).join('\n') : renderScreen(screen);
-  return outcome === 'failed' ? { outcome, message: `${file} failed.\n\n${why}` } : { outcome: 'inconclusive', message: `${file} is inconclusive.\n\n${why}` };
+  return outcome === 'failed'
+    ? { outcome, message: `${file} failed.\n\n${why}` }
+    : { outcome: 'inconclusive', message: `${file} is inconclusive.\n\n${why}` };
 }

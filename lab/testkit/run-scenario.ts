@@ -43,7 +43,9 @@ export async function runScenario(
   if (typeof scenario === 'string') {
     const clocked = await readClocked(scenario);
     if (clocked === undefined) return resultOf(scenario, await runPlan(scenario, settings));
-    const { outcome, message } = await (await import('./run-clocked.ts')).runClocked(scenario, clocked, settings);
+    const { outcome, message } = await (
+      await import('./run-clocked.ts')
+    ).runClocked(scenario, clocked, settings);
     return new ScenarioResult(outcome, message);
   }
   const { nodes } = settings as ClusterSettings;

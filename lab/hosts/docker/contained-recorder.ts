@@ -21,7 +21,9 @@ export function containedRecorder({ disk, stepper }: Pick<HostedNode, 'disk' | '
     steps: stepper?.options.socketPath,
   };
   return {
-    binds: Object.entries(files).flatMap(([name, path]) => (path === undefined ? [] : `${path}:${inside(name)}:ro`)),
+    binds: Object.entries(files).flatMap(([name, path]) =>
+      path === undefined ? [] : `${path}:${inside(name)}:ro`,
+    ),
     prefix: recorderCommand(inside('recorder'), {
       disk: recorded && [dataDirectory, inside(eventsFile), inside(controlFile)],
       socketPath: stepper && inside('steps'),

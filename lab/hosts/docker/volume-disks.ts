@@ -16,7 +16,6 @@ import { makeDirectoryScript } from './node-volume.ts';
 /** Volumes with this label have to be unmounted before they can be removed. */
 const diskLabel = 'raft-lab.disk';
 
-
 /** The directory of each node's volume, on the engine's machine. */
 type DiskVolumes = readonly (readonly [node: NodeId, directory: string])[];
 

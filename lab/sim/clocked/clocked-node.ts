@@ -86,7 +86,8 @@ export class ClockedNode {
   /** Polls a node whose clock is stopped. Some designs respond only on their next timer. */
   async refresh(): Promise<void> {
     await this.poll();
-    while (this.#polledNs !== undefined && this.blockedMs < (this.process.napMsMax ?? refreshMsMax)) await this.clock.advance(1);
+    while (this.#polledNs !== undefined && this.blockedMs < (this.process.napMsMax ?? refreshMsMax))
+      await this.clock.advance(1);
   }
 
   async write({
@@ -100,7 +101,9 @@ export class ClockedNode {
       { method: 'PUT', path: `/registers/${key}`, headers: this.#headers, body },
       (response) => {
         if (response?.status === 200) write.outcome = 'acknowledged';
-        else write.outcome = response?.status === 503 && outcomeOfProblem(response).type === 'fail' ? 'rejected' : 'unknown';
+        else
+          write.outcome =
+            response?.status === 503 && outcomeOfProblem(response).type === 'fail' ? 'rejected' : 'unknown';
         if (write.outcome === 'acknowledged') this.#acknowledged.push(write);
       },
     );

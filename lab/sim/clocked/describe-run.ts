@@ -103,7 +103,8 @@ function clauseOf(
     case 'run-for':
       return `${node} runs for ${action.ms} ms, connected to ${peers}`;
     case 'send':
-      if (action.f === 'read') return `${node} gets a read of ${action.key ?? 'the latest acknowledged write'}`;
+      if (action.f === 'read')
+        return `${node} gets a read of ${action.key ?? 'the latest acknowledged write'}`;
       return `${node} ${hasSucceeded ? 'gets' : 'rejects'} ${keys.length === 1 ? 'a command' : 'commands'} for ${keyList(keys)}`;
     case 'inject':
       if (action.fault.kind === 'partition')

@@ -65,7 +65,9 @@ export class LineRunner {
       case 'run-until':
         return inTurn((turn) =>
           turn[
-            ({ campaigns: 'campaign', commits: 'commit', applies: 'apply', 'catches-up': 'catchUp' } as const)[action.goal]
+            (
+              { campaigns: 'campaign', commits: 'commit', applies: 'apply', 'catches-up': 'catchUp' } as const
+            )[action.goal]
           ](),
         );
       case 'run-round-trips':

@@ -69,7 +69,8 @@ export async function readBack(executor: ClockedExecutor): Promise<boolean> {
     writes.flatMap(({ outcome, key }) => (outcome === 'acknowledged' || outcome === 'rejected' ? key : [])),
   );
   if (leader !== undefined)
-    for (const key of unread) await read(executor, leader, key, (hasSucceeded) => hasSucceeded && unread.delete(key));
+    for (const key of unread)
+      await read(executor, leader, key, (hasSucceeded) => hasSucceeded && unread.delete(key));
   for (const _ of executor.ticks(readBackMs)) if (unread.size > 0) await tick(executor);
   return unread.size === 0;
 }
@@ -89,19 +90,31 @@ export async function readAtEachLeader(executor: ClockedExecutor): Promise<void>
 async function readAsLeader(executor: ClockedExecutor, node: ClockedNode): Promise<void> {
   const { connected, writes } = executor;
   for (const each of connected) await each.refresh();
-  const turn = new Turn(executor, node, connected.filter((peer) => peer !== node));
+  const turn = new Turn(
+    executor,
+    node,
+    connected.filter((peer) => peer !== node),
+  );
   if (executor.ending() !== undefined || !(await turn.elect())) return;
   // This commits the earlier entries even without a no-op, and shows that no lease has outlasted its term.
   await executor.write(node);
   if (!(await turn.commit())) return;
-  const unread = new Set(writes.flatMap(({ key }, at) => (at % sampled.every === 0 || at < sampled.first || at >= writes.length - sampled.last ? key : [])));
+  const unread = new Set(
+    writes.flatMap(({ key }, at) =>
+      at % sampled.every === 0 || at < sampled.first || at >= writes.length - sampled.last ? key : [],
+    ),
+  );
   for (const key of unread) await read(executor, node, key, () => unread.delete(key));
   await turn.serve(() => unread.size === 0);
   await turn.catchUp();
 }
 
 /** Executes a line that sends reads, and does not wait. By default, they are of the latest acknowledged write. */
-export async function sendReads(executor: ClockedExecutor, node: ClockedNode, action: ActionOf<'send'>): Promise<boolean> {
+export async function sendReads(
+  executor: ClockedExecutor,
+  node: ClockedNode,
+  action: ActionOf<'send'>,
+): Promise<boolean> {
   const { key = executor.writes.findLast(({ outcome }) => outcome === 'acknowledged')?.key } = action;
   if (key === undefined) return false;
   await outlastLeases(executor);
@@ -117,8 +130,15 @@ async function outlastLeases(executor: ClockedExecutor): Promise<void> {
 }
 
 /** A lease outlasts its term on a stopped clock, so the caller makes sure that no deposed leader has one. */
-function read(executor: ClockedExecutor, node: ClockedNode, key: string, onEnd: (hasSucceeded: boolean) => void): Promise<void> {
-  const known = executor.writesOf(key).filter(({ outcome, seenAt }) => outcome === 'acknowledged' || seenAt !== undefined);
+function read(
+  executor: ClockedExecutor,
+  node: ClockedNode,
+  key: string,
+  onEnd: (hasSucceeded: boolean) => void,
+): Promise<void> {
+  const known = executor
+    .writesOf(key)
+    .filter(({ outcome, seenAt }) => outcome === 'acknowledged' || seenAt !== undefined);
   return node.read(key, (result) => {
     const writes = executor.writesOf(key);
     const harm = result && harmOfRead({ node: node.id, value: result.value, latest: known.at(-1) }, writes);

@@ -174,7 +174,9 @@ export class Turn {
       await turn.#until(() => voter.term > term || !knowsLeader(voter), leftMs);
     }
     // A leader votes only after it has noticed that it reaches no majority.
-    for (const leader of 2 * (followers.length + 1) > executor.nodes.length ? [] : peers.filter(({ leads }) => leads))
+    for (const leader of 2 * (followers.length + 1) > executor.nodes.length
+      ? []
+      : peers.filter(({ leads }) => leads))
       await new Turn(executor, leader, []).#until(() => !leader.leads, this.#timeoutMs);
     this.#dropOthers();
   }
@@ -204,7 +206,8 @@ export class Turn {
     await node.clock.advance(tickMs);
     for (const peer of peers) {
       const isHandling = messages.isHandling(peer, node);
-      if (cluster.isRedialling?.(peer.id, node.id) === true && (isHandling || !peer.leads)) await peer.clock.advance(tickMs);
+      if (cluster.isRedialling?.(peer.id, node.id) === true && (isHandling || !peer.leads))
+        await peer.clock.advance(tickMs);
       else if (isHandling) await this.#awaitResponse(peer);
     }
   }
@@ -233,10 +236,12 @@ export class Turn {
 
   #isResponding(peer: ClockedNode): boolean {
     const { messages, cluster } = this.#executor;
-    const hasTime = cluster.elections?.respondsAtOnce !== true && (this.#waitedMs.get(peer) ?? 0) < handlerMsMax;
+    const hasTime =
+      cluster.elections?.respondsAtOnce !== true && (this.#waitedMs.get(peer) ?? 0) < handlerMsMax;
     return (
       messages.sent.some(({ what, callee }) => what === 'responses' && callee === peer) ||
-      ((hasTime || cluster.isRedialling?.(peer.id, this.#node.id) === true) && messages.isHandling(peer, this.#node))
+      ((hasTime || cluster.isRedialling?.(peer.id, this.#node.id) === true) &&
+        messages.isHandling(peer, this.#node))
     );
   }
 

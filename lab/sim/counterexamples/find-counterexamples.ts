@@ -90,10 +90,15 @@ async function runsOf(
 }
 
 /** Returns the result of a test by itself, whatever others have shown. */
-export async function resultOfTrial(test: CounterexampleTest, trial: Trial, shrinks = true): Promise<CounterexampleResult> {
+export async function resultOfTrial(
+  test: CounterexampleTest,
+  trial: Trial,
+  shrinks = true,
+): Promise<CounterexampleResult> {
   const { harm } = trial;
   // A variation has no state that it must reach.
-  if (harm === undefined) return resultWithoutHarm(test.name, isVariation(test) ? { ...trial, miss: undefined } : trial);
+  if (harm === undefined)
+    return resultWithoutHarm(test.name, isVariation(test) ? { ...trial, miss: undefined } : trial);
   const shrunk = await trial.shrink(harm, () => !shrinks);
   return resultOfHarm(test.name, { ...(await shrunk.explain()), isRepeat: false });
 }

@@ -242,9 +242,12 @@ export const allScenarios: readonly HandwrittenScenario[] = [...situations, ...o
 
 /** What real nodes run. Without its stall, a race would only repeat another scenario. */
 export const realScenarios: readonly HandwrittenScenario[] = raftTopics.flatMap((topic) =>
-  [...handwrittenScenarios, ...scenariosIn(rulesOfFollowUps), ...situations, ...scenariosIn(rulesOfServers)].filter(
-    (each) => each.topic === topic,
-  ),
+  [
+    ...situations,
+    ...scenariosIn(rulesOfServers),
+    ...handwrittenScenarios,
+    ...scenariosIn(rulesOfFollowUps),
+  ].filter((each) => each.topic === topic),
 );
 
 /** Returns what every correct Raft does in the scenario, which is the first comment of its file. */

@@ -15,16 +15,27 @@ const generated = { neighbours: 40, episodes: 16 };
 const aboutProgress = ['election/first-leader', 'election/failover', 'election/split-vote'];
 const thoroughEffort = 10;
 const writesScale = 12;
-const { place: _place, point: _point, stall: _stall, 'long-stall': _long, ...movesWithoutStalls } = neighbourMoves;
+const {
+  place: _place,
+  point: _point,
+  stall: _stall,
+  'long-stall': _long,
+  ...movesWithoutStalls
+} = neighbourMoves;
 
 /** Returns the handwritten scenarios, and then the generated ones. The topics take turns, because time may end the list. */
 export function usualRealTests(isThorough: boolean): CounterexampleTest[] {
   const effort = isThorough ? thoroughEffort : 1;
   const variations = raftTopics.flatMap((topic) => [
     neighboursIn(topic, effort * generated.neighbours),
-    generatedNames(topic, 'episode', effort * generated.episodes).flatMap((name) => expanded(testNamed(name))),
+    generatedNames(topic, 'episode', effort * generated.episodes).flatMap((name) =>
+      expanded(testNamed(name)),
+    ),
   ]);
-  const byTopic = Map.groupBy(realScenarios.filter(({ name }) => !aboutProgress.includes(name)), ({ topic }) => topic).values();
+  const byTopic = Map.groupBy(
+    realScenarios.filter(({ name }) => !aboutProgress.includes(name)),
+    ({ topic }) => topic,
+  ).values();
   const handwritten = inTurns(byTopic).map((each): CounterexampleTest => ({ kind: 'handwritten', ...each }));
   return [...handwritten, ...inTurns(variations)];
 }
@@ -40,8 +51,12 @@ function neighboursIn(topic: Topic, count: number): CounterexampleTest[] {
   const candidates = realScenarios
     .filter((opening) => opening.topic === topic)
     .flatMap((opening) =>
-      listNeighbours(topic, { name: opening.name, text: builtInText(opening.name) }, undefined, movesWithoutStalls)
-        .map((neighbour) => ({ ...neighbour, opening, place: undefined })),
+      listNeighbours(
+        topic,
+        { name: opening.name, text: builtInText(opening.name) },
+        undefined,
+        movesWithoutStalls,
+      ).map((neighbour) => ({ ...neighbour, opening, place: undefined })),
     );
   return byWeight(candidates)
     .slice(0, count)

@@ -192,7 +192,12 @@ async function removeTopics(first: HarmfulRun, rerun: Rerun, hasSameCause: Cause
 }
 
 /** Waiting for progress is what takes time, so only the result is confirmed with the whole limit. */
-async function removeLines(first: HarmfulRun, rerun: Rerun, hasSameCause: Cause, failuresInARow: number): Promise<HarmfulRun> {
+async function removeLines(
+  first: HarmfulRun,
+  rerun: Rerun,
+  hasSameCause: Cause,
+  failuresInARow: number,
+): Promise<HarmfulRun> {
   const scenario = upToHarm(first);
   let work = 0;
   const stillFails = async (actions: readonly string[]): Promise<boolean> => {
@@ -200,7 +205,10 @@ async function removeLines(first: HarmfulRun, rerun: Rerun, hasSameCause: Cause,
     work += run?.work ?? 0;
     return isSameHarm(first.harm, run?.harm);
   };
-  const shrinker = listShrinker(linesOf(scenario), stillFails, { isSpent: () => work >= shrinkWorkMax, failuresInARow });
+  const shrinker = listShrinker(linesOf(scenario), stillFails, {
+    isSpent: () => work >= shrinkWorkMax,
+    failuresInARow,
+  });
   // The last line shows the harm.
   await shrinker.removeChunks(
     (actions) => actions.slice(0, -1),

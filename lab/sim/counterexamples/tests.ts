@@ -112,7 +112,9 @@ export function neighbourOf(
 
 function neighbourNamed(name: string): CounterexampleTest | undefined {
   const [, stem, move] = /^([^/]+\/[^/]+)(?:\/([a-z].*))?$/.exec(name) ?? [];
-  const opening = [...(move === undefined ? situations : allScenarios), ...realScenarios].find((each) => each.name === stem);
+  const opening = [...(move === undefined ? situations : allScenarios), ...realScenarios].find(
+    (each) => each.name === stem,
+  );
   if (opening === undefined) return undefined;
   const exists = move === undefined || neighbourIn(opening.topic, opening.name, move) !== undefined;
   return exists ? neighbourOf(opening, move) : undefined;

@@ -22,10 +22,13 @@ import { type Explained, explained } from './report-counterexample.ts';
 import { stageName } from './select-tests.ts';
 
 /**
- * No generated test starts later than this after the stage's start. A store's slow starts may not leave the time for all
+ * No further test starts this long after the stage's start. A store's slow starts may not leave the time for all
  * handwritten ones either, and its search needs the rest of the command's.
  */
-const limitsMs = { contract: 50_000, store: 30_000, thorough: 600_000 };
+const limitsMs = { contract: 65_000, store: 30_000, thorough: 600_000 };
+
+/** So many generated tests run even on a slow node, unless it is a store. */
+const generatedMin = 8;
 
 type RealTestbed = Testbed<Simulator> & { readonly node: BuiltNode };
 
@@ -43,36 +46,55 @@ export async function realScenarioStage(
   return withSteppedNodes(testbed, context, stageName, async (nodes) => {
     const wanted = selected?.flatMap(expanded) ?? usualRealTests(isThorough);
     const tests = wanted.filter((test) => suits(nodes, test));
-    const required = selected === undefined ? tests.filter(({ kind }) => kind === 'handwritten' && !isStore) : tests;
+    const handwritten = tests.filter(({ kind }) => kind === 'handwritten').length;
+    const runsMin = selected === undefined ? Number(!isStore) * (handwritten + generatedMin) : tests.length;
     const trials = searchLoop(
       tests,
       async (test, { cancelled }) => {
         const scenario = forRealNodes(scenarioOf(test));
         return { test, trial: await scenarioTrial(nodes, scenario, AbortSignal.any([signal, cancelled])) };
       },
-      { lanes: nodes.lanes, signal, ms: endMs - performance.now(), runsMin: required.length },
+      { lanes: nodes.lanes, signal, ms: endMs - performance.now(), runsMin },
     );
     const results: Explained<CounterexampleResult>[] = [];
     for await (const { test, trial } of trials) {
       if (signal.aborted) break;
-      context.onProgress?.(trial.harm === undefined ? `${results.length + 1} of ${countOf(tests.length, 'test')}` : `shrinking ${test.name}`);
-      results.push(await explained(testbed, context, await resultOfTrial(test, trial, context.shrinks !== false)));
+      context.onProgress?.(
+        trial.harm === undefined
+          ? `${results.length + 1} of ${countOf(tests.length, 'test')}`
+          : `shrinking ${test.name}`,
+      );
+      results.push(
+        await explained(testbed, context, await resultOfTrial(test, trial, context.shrinks !== false)),
+      );
       if (trial.harm !== undefined) break;
     }
     const stage = conclude(results);
     if (outcomeOf(stage) === 'failed') return stage;
     if (signal.aborted) throw interrupted('while looking for counterexamples');
     if (outcomeOf(stage) === 'inconclusive' || results.length === 0)
-      return uncontrolled(stageName, { reason: 'most scenarios did not reach their state', remedy: 'Some correct designs cannot get into every state.' });
-    const lacksSnapshots = !nodes.features.includes('snapshot') && wanted.some(({ topic }) => hasSnapshots(topic));
-    const skipped = lacksSnapshots ? skippedStage('snapshots', 'feature', featureSkip(testbed.node, withoutFeatures(['snapshot']))).checks : [];
+      return uncontrolled(stageName, {
+        reason: 'most scenarios did not reach their state',
+        remedy: 'Some correct designs cannot get into every state.',
+      });
+    const lacksSnapshots =
+      !nodes.features.includes('snapshot') && wanted.some(({ topic }) => hasSnapshots(topic));
+    const skipped = lacksSnapshots
+      ? skippedStage('snapshots', 'feature', featureSkip(testbed.node, withoutFeatures(['snapshot']))).checks
+      : [];
     return { ...stage, checks: [...stage.checks, ...skipped] };
   });
 }
 
 /** Runs a scenario file as it is. */
-export function realScenarioFileStage(testbed: RealTestbed, context: StageContext, file: ScenarioFile): Promise<StageResult> {
-  return withSteppedNodes(testbed, context, file.file, (nodes) => runScenarioFile(testbed, nodes, context, file));
+export function realScenarioFileStage(
+  testbed: RealTestbed,
+  context: StageContext,
+  file: ScenarioFile,
+): Promise<StageResult> {
+  return withSteppedNodes(testbed, context, file.file, (nodes) =>
+    runScenarioFile(testbed, nodes, context, file),
+  );
 }
 
 async function withSteppedNodes(
@@ -83,7 +105,10 @@ async function withSteppedNodes(
 ): Promise<StageResult> {
   const { adapter } = node.spec;
   if (adapter !== undefined && (await adapterFor(adapter)).localReads !== undefined)
-    return uncontrolled(name, { reason: 'the adapter allows stale reads, so no single read shows a loss', remedy: 'Use linearizable reads, and remove "localReads".' });
+    return uncontrolled(name, {
+      reason: 'the adapter allows stale reads, so no single read shows a loss',
+      remedy: 'Use linearizable reads, and remove "localReads".',
+    });
   const opened = await SteppedNodes.open(node, context);
   if ('reason' in opened) return uncontrolled(name, opened);
   await using nodes = opened;

@@ -29,7 +29,11 @@ function open({ testbed, names, request: { stages, stalls = true } }: SuiteCall<
         return skippedStage(stage, 'feature', notListable);
       const real = steppedTestbed(testbed);
       if (real !== undefined)
-        return (await import('./real-scenario-stage.ts')).realScenarioStage(real, context, names && testsNamed(names));
+        return (await import('./real-scenario-stage.ts')).realScenarioStage(
+          real,
+          context,
+          names && testsNamed(names),
+        );
       const tests =
         names === undefined
           ? usualTests({ isThorough, hasRaces: simulatorIn(testbed)?.stallable !== undefined })

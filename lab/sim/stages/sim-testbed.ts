@@ -1,13 +1,7 @@
 /** A testbed as the simulator's own stages see it. */
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { noSeparateClocks } from '../../stages/testbed/host.ts';
-import {
-  hostFor,
-  isHost,
- 
-  type LocalTestbed,
-  type Testbed,
-} from '../../stages/testbed/testbed.ts';
+import { hostFor, isHost, type LocalTestbed, type Testbed } from '../../stages/testbed/testbed.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import type { ClockedSimulator, Simulator } from '../simulator/simulator.ts';
 
@@ -20,7 +14,10 @@ export type LocalSimTestbed = LocalTestbed<Simulator>;
 
 /** Returns what simulates the node with separate clocks, or why nothing can. */
 export function clockedSimulator({ service, virtual }: SimTestbed): ClockedSimulator | Skip {
-  return service ?? (isHost(virtual) ? (virtual.whyNot({ kind: 'separate-clocks' }) ?? virtual.simulator) : noSeparateClocks);
+  return (
+    service ??
+    (isHost(virtual) ? (virtual.whyNot({ kind: 'separate-clocks' }) ?? virtual.simulator) : noSeparateClocks)
+  );
 }
 
 /** Returns the testbed with its built node, if its scenarios with separate clocks run on processes or containers. */

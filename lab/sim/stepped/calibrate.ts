@@ -72,14 +72,22 @@ export class Calibrator {
     const { harm, limit } = executor.ending() ?? {};
     const clause = (sentence: string): string => sentence.replace(/\.$/, '');
     if (limit !== undefined) return { reason: clause(limit.message), remedy: remedies.idle };
-    if (harm?.kind === 'crash') return { reason: `on the lab's clock, ${clause(harm.seen)}`, remedy: remedies.crash };
+    if (harm?.kind === 'crash')
+      return { reason: `on the lab's clock, ${clause(harm.seen)}`, remedy: remedies.crash };
     if (harm !== undefined) return undefined;
     if (executor.nodes.every(({ status }) => status === undefined))
       return { reason: 'no node reported a role and a term', remedy: remedies.status };
     if (this.#missed !== undefined)
-      return { reason: `in a first trial, "${this.#missed}" did not succeed`, remedy: remedies.basics, mayBeChance: true };
+      return {
+        reason: `in a first trial, "${this.#missed}" did not succeed`,
+        remedy: remedies.basics,
+        mayBeChance: true,
+      };
     if (executor.node('n1').term < executor.node('n2').term) return undefined;
-    return { reason: 'a node learned of an election although the lab had held all its messages', remedy: remedies.links };
+    return {
+      reason: 'a node learned of an election although the lab had held all its messages',
+      remedy: remedies.links,
+    };
   }
 
   async #play(...lines: readonly string[]): Promise<void> {
@@ -119,6 +127,9 @@ export class Calibrator {
     const problem = nodes.map(({ id }) => cluster.node(id).stepper.problem).find(Boolean);
     // A stopped clock creeps, and may reach one heartbeat. The machine's timers send some each time.
     if (problem === undefined && !((await moves()) && (await moves()) && (await moves()))) return undefined;
-    return { reason: `the node ${problem ?? 'kept sending messages while its clock stood still'}`, remedy: remedies.timers };
+    return {
+      reason: `the node ${problem ?? 'kept sending messages while its clock stood still'}`,
+      remedy: remedies.timers,
+    };
   }
 }

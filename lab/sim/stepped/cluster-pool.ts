@@ -40,7 +40,9 @@ export class ClusterPool implements AsyncDisposable {
     use: (cluster: RealCluster) => Promise<Result>,
   ): Promise<Result> {
     const key = `${nodes} ${options.stepping}`;
-    const pooled = this.#idle.values().find((each) => each.key === key) ?? (await this.#create(key, nodes, options.stepping));
+    const pooled =
+      this.#idle.values().find((each) => each.key === key) ??
+      (await this.#create(key, nodes, options.stepping));
     this.#idle.delete(pooled);
     await using unlessKept = new AsyncDisposableStack();
     const cluster = unlessKept.use(pooled.cluster);

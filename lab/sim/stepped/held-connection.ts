@@ -72,19 +72,22 @@ export class HeldConnection {
   tidy(): boolean {
     const [forward, backward, { dialler }] = [this.#forward, this.#backward, this.#ends];
     // In some protocols, the node that accepts speaks first.
-    if (this.#isNew && forward.segments.length === 0 && !forward.isCut && forward.end === 'none') this.#accept();
+    if (this.#isNew && forward.segments.length === 0 && !forward.isCut && forward.end === 'none')
+      this.#accept();
     this.#isNew = false;
     for (const [flow, receiver] of [
       [forward, this.#acceptor],
       [backward, dialler],
     ] as const) {
-      if (flow.end !== 'sent' || flow.isCut || flow.segments.some(({ state }) => state !== 'dropped')) continue;
+      if (flow.end !== 'sent' || flow.isCut || flow.segments.some(({ state }) => state !== 'dropped'))
+        continue;
       if (flow.segments.length > 0 || receiver === undefined) flow.cut();
       else receiver.end();
       flow.end = 'passed';
     }
     if (backward.isCut) this.#resetDialler();
-    const hasEnded = forward.isCut || backward.isCut || (forward.end === 'passed' && backward.end === 'passed');
+    const hasEnded =
+      forward.isCut || backward.isCut || (forward.end === 'passed' && backward.end === 'passed');
     if (!hasEnded || forward.segments.length + backward.segments.length > 0) return false;
     this.#resetDialler();
     this.#acceptor?.reset();

@@ -2,6 +2,7 @@
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { type Cluster, type NodeExit, NodeStartError } from '../../cluster/cluster.ts';
 import type { Stepper } from '../../disks/stepper.ts';
+import { guaranteesOf } from '../../formats/history/guarantees.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Crash, ExceededLimit } from '../../formats/recording/program-run.ts';
 import type { ClockedCluster, KnownElections, MessageListener } from '../clocked/clocked-cluster.ts';
@@ -20,8 +21,8 @@ const startsAloneMs = 1_000;
 const startPauseMs = { waiting: 2, serving: 250 };
 /** A node's exit is reported after its last output, which may take the supervisor this long. */
 const exitMsMax = 10_000;
-/** Makes a millisecond of a run count as much as one in the simulator. */
-const workPerMs = 15_000;
+/** Converts real time into the simulator's unit of work, so that shrinking gets about 15 s. */
+const workPerMs = 20_000;
 
 export interface RealOptions {
   readonly loss: Loss;
@@ -55,7 +56,10 @@ export class RealCluster implements ClockedCluster, Surroundings {
     this.elections = options.elections;
     this.network = new StreamNetwork(steppers, options.loss);
     this.#nodes = new Map(
-      [...steppers].map(([id, stepper]) => [id, new RealNode(id, stepper, cluster.endpoint(id, 'observer'), this)]),
+      [...steppers].map(([id, stepper]) => [
+        id,
+        new RealNode(id, stepper, cluster.endpoint(id, 'observer'), this),
+      ]),
     );
   }
 
@@ -89,7 +93,9 @@ export class RealCluster implements ClockedCluster, Surroundings {
   /** Takes note of an exit that the lab has not caused. */
   seeExit({ node, code, signal, limit, output }: NodeExit): void {
     const lines = output.trim().split('\n');
-    const printed = lines.find((line) => /^(?:panic|fatal error):|\w*(?:Error|Exception)\b|panicked/.test(line));
+    const printed = lines.find((line) =>
+      /^(?:panic|fatal error):|\w*(?:Error|Exception)\b|panicked/.test(line),
+    );
     const message = limit ?? printed ?? `it exits with ${signal ?? `exit code ${code}`}`;
     this.node(node).state = 'down';
     this.crash ??= { node, atNs: this.node(node).nowNs(), message: message.slice(0, 200), stack: undefined };
@@ -156,7 +162,7 @@ export class RealCluster implements ClockedCluster, Surroundings {
     const ended = starts.then(() => true);
     const asked = new Map<RealNode, 'waiting' | 'serving'>();
     // A store's nodes may start one after another.
-    if (this.#cluster.hasAdapter !== true)
+    if (guaranteesOf(this.#cluster).startsAlone)
       await Promise.race([ended, Promise.all(nodes.map(({ stepper }) => stepper.attached))]);
     for (let ms = 0; this.limit === undefined; ms += tickMs) {
       await this.#settle();
@@ -167,7 +173,8 @@ export class RealCluster implements ClockedCluster, Surroundings {
         );
       }
       await this.#settle();
-      const pauseMs = startPauseMs[nodes.every((node) => asked.get(node) === 'serving') ? 'serving' : 'waiting'];
+      const pauseMs =
+        startPauseMs[nodes.every((node) => asked.get(node) === 'serving') ? 'serving' : 'waiting'];
       if (await Promise.race([ended, sleep(pauseMs, false, { ref: false })])) return;
       const alone = nodes.filter(({ state }) => state === 'starting');
       for (const { stepper } of ms < startsAloneMs ? alone : this.#nodes.values()) void stepper.run(tickMs);
@@ -184,7 +191,8 @@ export class RealCluster implements ClockedCluster, Surroundings {
         continue;
       }
       this.network.publish();
-      if (nodes.some(({ state, stepper }) => state === 'up' && !stepper.isAttached)) await this.#awaitExit(nodes);
+      if (nodes.some(({ state, stepper }) => state === 'up' && !stepper.isAttached))
+        await this.#awaitExit(nodes);
       if (nodes.every(({ stepper }) => stepper.isQuiet)) return;
     }
   }
@@ -192,10 +200,17 @@ export class RealCluster implements ClockedCluster, Surroundings {
   async #awaitQuiet(busy: readonly RealNode[]): Promise<void> {
     const timeout = Promise.withResolvers<true>();
     const timer = setTimeout(timeout.resolve, busyMsMax, true);
-    const isLate = await Promise.race([timeout.promise, Promise.all(busy.map(({ stepper }) => stepper.run(0)))]);
+    const isLate = await Promise.race([
+      timeout.promise,
+      Promise.all(busy.map(({ stepper }) => stepper.run(0))),
+    ]);
     clearTimeout(timer);
     const stuck = isLate === true ? busy.find(({ stepper }) => !stepper.isQuiet) : undefined;
-    if (stuck !== undefined) this.#giveUp(stuck, `${stuck.id} kept a CPU busy for ${busyMsMax / 1_000} s while its clock stood still`);
+    if (stuck !== undefined)
+      this.#giveUp(
+        stuck,
+        `${stuck.id} kept a CPU busy for ${busyMsMax / 1_000} s while its clock stood still`,
+      );
     // The HTTP client reads a response, and an adapter may send its next request.
     await nextTurn();
     await nextTurn();
@@ -204,11 +219,16 @@ export class RealCluster implements ClockedCluster, Surroundings {
   /** The recorder has ended, and the supervisor is about to say why. */
   async #awaitExit(nodes: readonly RealNode[]): Promise<void> {
     const failure = this.#cluster.failure ?? this.#exited.promise;
-    const error = await Promise.race([this.#exited.promise, failure, sleep(exitMsMax, undefined, { ref: false })]);
+    const error = await Promise.race([
+      this.#exited.promise,
+      failure,
+      sleep(exitMsMax, undefined, { ref: false }),
+    ]);
     this.#exited = Promise.withResolvers();
     if (error !== undefined) throw error;
     const lost = nodes.find(({ state, stepper }) => state === 'up' && !stepper.isAttached);
-    if (lost !== undefined && this.crash === undefined) this.#giveUp(lost, `the lab lost control of ${lost.id}`);
+    if (lost !== undefined && this.crash === undefined)
+      this.#giveUp(lost, `the lab lost control of ${lost.id}`);
   }
 
   /** Ends the run without a verdict. */

@@ -99,7 +99,9 @@ export class RealNode implements SteppedNode, SteppedClock {
     const written = Promise.withResolvers<'relayed' | 'unrelayed'>();
     const timer = setTimeout(written.resolve, unrelayedMs, 'unrelayed');
     this.stepper.onRequest = () => written.resolve('relayed');
-    const ended = this.#endpoint.send({ ...request, timeoutMs: requestTimeoutMs }).then(onResponse, () => onResponse());
+    const ended = this.#endpoint
+      .send({ ...request, timeoutMs: requestTimeoutMs })
+      .then(onResponse, () => onResponse());
     if ((await Promise.race([written.promise, ended])) !== 'relayed') this.stepper.wake();
     clearTimeout(timer);
   }
@@ -119,7 +121,8 @@ export class RealNode implements SteppedNode, SteppedClock {
     if (isStarting) return;
     void this.stepper.run(ms);
     await this.drain();
-    for (const timer of this.#timers) if (timer.atNs <= this.nowNs() && this.#timers.delete(timer)) timer.run();
+    for (const timer of this.#timers)
+      if (timer.atNs <= this.nowNs() && this.#timers.delete(timer)) timer.run();
   }
 
   setTimer(ms: number, run: () => void): () => void {

@@ -1,6 +1,7 @@
 /** Runs scenarios with separate clocks on processes or containers, and keeps only the harm that proves a bug there. */
 import { availableParallelism } from 'node:os';
 import { planOptionsForAdapter, unsupportedFaultsOf } from '../../adapters/load-adapter.ts';
+import { guaranteesOfSpec } from '../../cluster/node-spec.ts';
 import { RecorderLimit } from '../../disks/recording.ts';
 import type { Stepping } from '../../disks/stepper.ts';
 import { workingRecorder } from '../../disks/working-recorder.ts';
@@ -45,10 +46,20 @@ export class SteppedNodes implements ClockedSimulator, AsyncDisposable {
     const why = await whyNoRecorder(node);
     if (why !== undefined) return why;
     const { times: { heartbeatMs, electionMs } = clockedTimes } = await planOptionsForAdapter(adapter);
-    const pool = new ClusterPool(toleratingCleanup(node, context), { heartbeatMs, electionMs, readyTimeoutMs: readyTimeoutMs(context) });
+    const pool = new ClusterPool(toleratingCleanup(node, context), {
+      heartbeatMs,
+      electionMs,
+      readyTimeoutMs: readyTimeoutMs(context),
+    });
     await using unlessCalibrated = new AsyncDisposableStack();
     const nodes = unlessCalibrated.use(
-      new SteppedNodes(node, pool, electionMs[1], await fixedSizeOf(node.spec), await unsupportedFaultsOf(adapter)),
+      new SteppedNodes(
+        node,
+        pool,
+        electionMs[1],
+        await fixedSizeOf(node.spec),
+        await unsupportedFaultsOf(adapter),
+      ),
     );
     const problem = await nodes.#calibrate(electionMs[0], context.signal);
     if (problem !== undefined) return { reason: problem.reason, remedy: problem.remedy };
@@ -67,8 +78,12 @@ export class SteppedNodes implements ClockedSimulator, AsyncDisposable {
     this.fixedSize = fixedSize;
     this.survivesRestarts = !unsupportedFaults.includes('kill');
     this.#pool = pool;
-    this.#hasExactStatus = spec.adapter === undefined;
-    this.#options = { loss: 'reset', elections: { timeoutMsMax: electionMsMax, loyalMs: Infinity, respondsAtOnce: true }, survivesPowerCuts: !unsupportedFaults.includes('power-cut') };
+    this.#hasExactStatus = guaranteesOfSpec(spec).reportsExactStatus;
+    this.#options = {
+      loss: 'reset',
+      elections: { timeoutMsMax: electionMsMax, loyalMs: Infinity, respondsAtOnce: true },
+      survivesPowerCuts: !unsupportedFaults.includes('power-cut'),
+    };
   }
 
   async runClocked(scenario: Scenario, options: ClockedOptions = {}): Promise<ClockedRun> {
@@ -78,14 +93,21 @@ export class SteppedNodes implements ClockedSimulator, AsyncDisposable {
     const seen = harm.seen.replace(/\.$/, '');
     const isByStatus = harm.kind === 'two-leaders' || harm.witness?.hash !== undefined;
     // A stopped clock can keep a correct node from making progress, and can freeze a store's cache of its status.
-    if (harm.kind === 'no-progress' || (isByStatus && !this.#hasExactStatus)) return { ...rest, miss: run.miss ?? seen };
+    if (harm.kind === 'no-progress' || (isByStatus && !this.#hasExactStatus))
+      return { ...rest, miss: run.miss ?? seen };
     if (harm.kind !== 'crash') return run;
     for (let attempt = 0; attempt < realClockAttempts && options.signal?.aborted !== true; attempt++) {
       const again = await this.#run(scenario, 'real', options);
       rest.work += again.work;
       if (again.harm?.kind === 'crash') return { ...rest, harm };
     }
-    return { ...rest, unsupported: { reason: `${seen}, but not with real clocks`, remedy: "The lab's clock may be the cause, so this does not count." } };
+    return {
+      ...rest,
+      unsupported: {
+        reason: `${seen}, but not with real clocks`,
+        remedy: "The lab's clock may be the cause, so this does not count.",
+      },
+    };
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -95,11 +117,20 @@ export class SteppedNodes implements ClockedSimulator, AsyncDisposable {
   async #run(scenario: Scenario, stepping: Stepping, options: ClockedOptions): Promise<ClockedRun> {
     const shortened = { ...options, timeoutFactor: Math.min(options.timeoutFactor ?? 1, timeoutFactor) };
     try {
-      return await this.#pool.lend(scenario, { ...this.#options, stepping }, (cluster) => runClocked(cluster, scenario, shortened));
+      return await this.#pool.lend(scenario, { ...this.#options, stepping }, (cluster) =>
+        runClocked(cluster, scenario, shortened),
+      );
     } catch (error) {
       if (!(error instanceof RecorderLimit)) throw error;
       const trace = { events: [], steps: [], applied: [], crashes: [], deadlocks: [] };
-      const empty = { performed: [], calls: [], features: [], hasCompacted: false, work: 0, logs: () => new Map() };
+      const empty = {
+        performed: [],
+        calls: [],
+        features: [],
+        hasCompacted: false,
+        work: 0,
+        logs: () => new Map(),
+      };
       return { ...empty, scenario, trace, miss: undefined, unsupported: error.skip };
     }
   }
@@ -116,7 +147,11 @@ export class SteppedNodes implements ClockedSimulator, AsyncDisposable {
       this.features = last.features;
       const { elections } = this.#options;
       const respondsAtOnce = elections.respondsAtOnce && last.hasCommitted;
-      this.#options = { ...this.#options, loss, elections: { ...elections, loyalMs: loyalMs ?? Infinity, respondsAtOnce } };
+      this.#options = {
+        ...this.#options,
+        loss,
+        elections: { ...elections, loyalMs: loyalMs ?? Infinity, respondsAtOnce },
+      };
       if (last.problem?.mayBeChance !== true || signal.aborted) break;
     }
     return last?.problem;
@@ -124,12 +159,19 @@ export class SteppedNodes implements ClockedSimulator, AsyncDisposable {
 }
 
 async function whyNoRecorder({ kind }: BuiltNode): Promise<Skip | undefined> {
-  const remedy = 'It needs Linux 5.3 or newer, a C compiler, and the permission to use ptrace (docs/reference/systems.md).';
+  const remedy =
+    'It needs Linux 5.3 or newer, a C compiler, and the permission to use ptrace (docs/reference/systems.md).';
   try {
     const program = await workingRecorder();
     if (kind === 'process' || (await isStatic(program))) return undefined;
-    return { reason: 'in containers, the recorder needs a static C library', remedy: 'Install one, such as glibc-static.' };
+    return {
+      reason: 'in containers, the recorder needs a static C library',
+      remedy: 'Install one, such as glibc-static.',
+    };
   } catch (error) {
-    return { reason: `the recorder, which steps the clocks, is not available (${messageOf(error).trim()})`, remedy };
+    return {
+      reason: `the recorder, which steps the clocks, is not available (${messageOf(error).trim()})`,
+      remedy,
+    };
   }
 }

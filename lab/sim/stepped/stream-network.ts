@@ -49,8 +49,10 @@ export class StreamNetwork {
     for (const [from, stepper] of steppers)
       stepper.onDial = (to, dialler, address) => {
         const target = steppers.get(to);
-        const dial = () => (target?.isAttached === true ? target.dial(address ?? target.options.listenPeer) : undefined);
-        const onLoss = (): void => void this.#redialsUntilNs.set(linkOf({ from, to }), stepper.nowNs + redialMsMax * nsPerMs);
+        const dial = () =>
+          target?.isAttached === true ? target.dial(address ?? target.options.listenPeer) : undefined;
+        const onLoss = (): void =>
+          void this.#redialsUntilNs.set(linkOf({ from, to }), stepper.nowNs + redialMsMax * nsPerMs);
         if (this.listener === undefined) this.#eager.add(from);
         this.#redialsUntilNs.delete(linkOf({ from, to }));
         this.#connections.add(new HeldConnection({ from, to, dialler, dial, loss, onChunk, onLoss }));
@@ -115,7 +117,10 @@ export class StreamNetwork {
     }
     const earlier = this.#callBetween(caller, callee);
     if (earlier !== undefined) this.#abandon(earlier);
-    this.#calls.add({ ...request, untilNs: (this.#steppers.get(callee)?.nowNs ?? 0) + handlerMsMax * nsPerMs });
+    this.#calls.add({
+      ...request,
+      untilNs: (this.#steppers.get(callee)?.nowNs ?? 0) + handlerMsMax * nsPerMs,
+    });
   }
 
   #abandon(open: OpenCall): void {

@@ -23,7 +23,12 @@ export interface Neighbour {
 const preamble = /^elect n1 with n2 n3.*\n(?:send .*\n)?run n1 with n2 n3.*\n/;
 
 /** @param only the name of the one neighbour that is wanted */
-export function listNeighbours(topic: Topic, opening: Opening, only?: string, moves: Readonly<Record<string, NeighbourMove>> = neighbourMoves): Neighbour[] {
+export function listNeighbours(
+  topic: Topic,
+  opening: Opening,
+  only?: string,
+  moves: Readonly<Record<string, NeighbourMove>> = neighbourMoves,
+): Neighbour[] {
   const newDraft = (): EpisodeDraft => openingDraft(opening, topic, seededRandom(1));
   const draft = newDraft();
   const first = (preamble.exec(draft.lines.join('\n'))?.[0] ?? '').split('\n').length - 1;
