@@ -4,6 +4,7 @@ import { guaranteesOf, type Guarantees } from '../formats/history/guarantees.ts'
 import type { PartialStatus, Status, NodeId } from '../formats/history/history.ts';
 import { StatusParser } from './client/status-parser.ts';
 import { storeClient } from './client/choose-client.ts';
+import { Candidacies } from './candidacies.ts';
 import type { NodeController } from './node-controller.ts';
 import { PollDemand } from './poll-demand.ts';
 import type { Recorder } from './recorder.ts';
@@ -55,6 +56,7 @@ export class Observer {
    */
   readonly #installs = new Map<NodeId, number>();
   readonly #installedNs = new Map<NodeId, number>();
+  readonly #candidacies = new Candidacies();
   /** Set for a pooled cluster. */
   readonly #demand: PollDemand | undefined;
   #isObserving = false;
@@ -137,6 +139,12 @@ export class Observer {
     return (this.#installedNs.get(node) ?? -1) >= sinceNs;
   }
 
+  /** Whether a status since this time has shown a second node that campaigned for one term. */
+  hadTwoCandidates(sinceNs: number): boolean {
+    for (const node of this.#controller.running) this.#demand?.onRead(node);
+    return this.#candidacies.contestedNs >= sinceNs;
+  }
+
   /** The running nodes that claim to be leader, highest term first. Without terms, the newest claim is first. */
   get leaders(): readonly NodeId[] {
     const rank = (node: NodeId): number => {
@@ -214,6 +222,7 @@ export class Observer {
     this.hasSeen.role ||= reported.role !== undefined;
     this.hasSeen.leader ||= status.role === 'leader';
     this.hasSeen.leaderTerm ||= status.role === 'leader' && isComplete(reported);
+    if (isComplete(reported)) this.#candidacies.see(node, reported, sentNs);
     if (latest?.status.role !== status.role || latest.status.leader !== status.leader)
       this.#demand?.wantAll();
     const sinceNs = latest?.status.role === status.role ? latest.sinceNs : sentNs;

@@ -23,6 +23,7 @@ export class Round {
   readonly #options: RoundOptions;
   readonly #names: Names;
   readonly #faults: ScenarioFaults;
+  readonly #beganNs: number;
   /** When the latest fault or operation began or ended, or the latest protocol event came. */
   #sinceNs: number;
   /** Whether a wait for a leader has timed out since a line last ended a fault. An optional line does not repeat it. */
@@ -34,7 +35,7 @@ export class Round {
     this.#options = options;
     this.#names = new Names(tools.context, faultsOf(scenario), `${scenario.idPrefix}1`);
     this.#faults = new ScenarioFaults(tools, this.#names, options);
-    this.#sinceNs = tools.context.recorder.timeNs();
+    this.#beganNs = this.#sinceNs = tools.context.recorder.timeNs();
   }
 
   async run(): Promise<RoundResult> {
@@ -144,9 +145,10 @@ export class Round {
 
   async #wait(action: ActionOf<'wait'>): Promise<Miss | undefined> {
     this.#names.event = this.#names.flow = undefined;
+    // Two candidates are a matter of chance, so any of a scenario's attempts counts.
+    const sinceNs = action.until === 'two-candidates' ? this.#beganNs : this.#sinceNs;
     const miss =
-      missIfEmpty(this.#names, action.nodes) ??
-      (await waitFor(this.#tools, this.#names, action, this.#sinceNs));
+      missIfEmpty(this.#names, action.nodes) ?? (await waitFor(this.#tools, this.#names, action, sinceNs));
     // The same event must not end the next wait too.
     if (eventNames.some((name) => name === action.until))
       this.#sinceNs = this.#tools.context.recorder.timeNs();

@@ -108,6 +108,10 @@ async function observe(
       return until(() => nodes.some((node) => node === observer.leader));
     case 'no-leader':
       return observer.hasSeen.leader ? until(() => observer.leader === null) : noRoles;
+    case 'two-candidates':
+      return observer.hasSeen.leaderTerm
+        ? until(() => observer.hadTwoCandidates(sinceNs))
+        : unconfirmed('the status does not have both a role and a term');
     case 'changing':
       return until(() => configurations.possible.length > 1);
     case 'responses':

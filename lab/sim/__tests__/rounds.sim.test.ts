@@ -1,6 +1,8 @@
 /** Runs single scenarios on the simulated reference node and its mutants. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
+import { merge, type Variant } from '@raft-lab/node/variants/variant.ts';
+import { variants, withNeeded } from '@raft-lab/node/variants/variants.ts';
 import { scenarioOutcomes } from '../../check/facts/scenarios.ts';
 import { valueToWrite } from '../../formats/history/operations.ts';
 import { coreScenarios, furtherScenarios } from '../../formats/plan/generate/scenarios/catalogue.ts';
@@ -8,9 +10,11 @@ import { allAbilities } from '../../formats/plan/generate/scenarios/source.ts';
 import { scenarioPlan } from '../../formats/plan/scenario/scenario-file.ts';
 import { failedScenario } from '../../results/report/failed-scenario.ts';
 import { buildStory } from '../../explain/story/build-story.ts';
-import { changedNode } from '../reference/changed-node.ts';
+import { changedNode, withVariants } from '../reference/changed-node.ts';
+import type { ChangedNode } from '../reference/world.ts';
 import { generateSimRun, simDefaults } from '../sim-plan.ts';
 import { simulateReference } from '../sim-run.ts';
+import { withBugs } from '../testdata/with-bugs.ts';
 
 const setup = generateSimRun({ ...simDefaults, seed: 1, rate: 30, isDefaultRun: true });
 const builtIn = [
@@ -19,8 +23,8 @@ const builtIn = [
 ];
 const textOf = (name: string) => builtIn.find((each) => each.name === name)?.text ?? '';
 
-function play(text: string, mutant?: string, usesRpc = true) {
-  return simulateReference(changedNode({ mutant }), {
+function play(text: string, mutant?: string | ChangedNode, usesRpc = true) {
+  return simulateReference(typeof mutant === 'string' ? changedNode({ mutant }) : mutant, {
     ...setup,
     plan: scenarioPlan(text, 'a.scenario', setup.plan),
     usesRpc,
@@ -30,6 +34,7 @@ function play(text: string, mutant?: string, usesRpc = true) {
 test.each([
   ['elections/restarted-voter', 'forgets-vote'],
   ['elections/votes-of-several-terms', 'counts-old-votes'],
+  ['elections/second-leadership', 'counts-old-acknowledgements'],
   ['elections/long-tail', 'commits-earlier-terms'],
   ['membership/change-before-commit', 'changes-too-early'],
   ['membership/split-while-joint', 'elected-by-union'],
@@ -49,6 +54,32 @@ test.each([
   // The clients write some data first.
   expect((await play(`rate 60\nsleep 500ms\n${textOf(name)}`, mutant)).verdict).toBe('fail');
   expect((await play(textOf(name))).finding).toBeUndefined();
+});
+
+/** A Raft with none of the thesis's additions to the elections. */
+const plain = ['no-pre-vote', 'no-leader-stickiness', 'no-check-quorum'];
+
+/** The mutant `counts-old-votes` replaces the core, and with it the variants. */
+const countsOldVotes: Variant = {
+  hooks: (state) => ({
+    step(input, next) {
+      if (input.kind !== 'message' || input.message.kind !== 'vote') return next(input);
+      return next({ ...input, message: { ...input.message, term: Math.max(input.message.term, state.term) } });
+    },
+  }),
+};
+
+test.each<[string, string[], Variant]>([
+  ['elections/two-candidates', [], withBugs('votes-twice')],
+  ['elections/two-candidates', plain, withBugs('votes-twice')],
+  ['elections/figure-8', [...plain, 'no-no-op'], withBugs('commits-earlier-terms')],
+  ['elections/vote-across-restart', plain, withBugs('forgets-vote')],
+  ['elections/late-votes', plain, countsOldVotes],
+])('without captured messages, %s fails a node with the variants %j only if it has the bug', async (name, names, bug) => {
+  const correct = withVariants(names);
+  const faulty = { ...correct, ...merge([...withNeeded(names).flatMap((each) => variants[each] ?? []), bug]) };
+  expect((await play(textOf(name), faulty, false)).verdict).toBe('fail');
+  expect((await play(textOf(name), correct, false)).finding).toBeUndefined();
 });
 
 test('voters that were cut off before they learned of a change need not serve without an old majority', async () => {
@@ -75,6 +106,7 @@ test.each([
   ['nodes 1\nread x at followers', 'missed', /^line 2 /],
   ['add n1', 'missed', /^line 1 /],
   ['isolate n2\nwipe n1', 'missed', /^line 2 /],
+  ['isolate leader\nkill followers\nwait two-candidates within 1s', 'missed', /^line 3 /],
   ['isolate leader\nwait votes', 'unconfirmed', /^line 2 /],
   ['drop RequestVote', 'skipped', /^$/],
 ])('%j is %s without captured messages, and the run is inconclusive', async (text, outcome, line) => {

@@ -13,13 +13,11 @@ export function coreScenarios(nodes: number, abilities: Abilities, timeoutMs: nu
   const after = (state: StateName, ...faults: string[]): Alternatives =>
     faults.map((fault) => builtIn(`${state}/${fault}`, {}, adaptations[state]));
   // A node whose messages the lab can read gets conformance tests for these rules.
-  const withoutCapture = abilities.capture
-    ? []
-    : [
-        ...electionsBeforeRepair(nodes, abilities),
-        // A restart would rebuild a state machine that has applied the wrong entries.
-        after('overwritten', 'disconnect'),
-      ];
+  const withoutCapture = [
+    ...electionsBeforeRepair(nodes, abilities).filter((source) => isInCore(source, abilities)),
+    // A restart would rebuild a state machine that has applied the wrong entries.
+    ...(abilities.capture ? [] : [after('overwritten', 'disconnect')]),
+  ];
   return [
     builtIn('partitions/isolated-leader'),
     builtIn('clients/duplicates'),
@@ -31,6 +29,12 @@ export function coreScenarios(nodes: number, abilities: Abilities, timeoutMs: nu
     builtIn('elections/old-acknowledgements'),
     builtIn('elections/votes-of-several-terms'),
     ...withoutCapture,
+    // These five need no captured messages.
+    builtIn('elections/two-candidates'),
+    builtIn('elections/figure-8'),
+    builtIn('elections/vote-across-restart'),
+    builtIn('elections/late-votes', { needs: ['contract'] }),
+    builtIn('elections/second-leadership', { needs: ['contract'] }),
     // No restart comes just before this, because a store may change its members through gossip.
     after('joined', 'write-and-kill', 'disconnect'),
     builtIn('crashes/followers-lose-power'),
@@ -41,7 +45,6 @@ export function coreScenarios(nodes: number, abilities: Abilities, timeoutMs: nu
     after('reelected', 'disconnect'),
     after('leaving', 'partition'),
     builtIn('elections/stalled-disks'),
-    builtIn('elections/concurrent-candidates'),
     ...(abilities.capture
       ? []
       : [builtIn('elections/slow-start'), after('took-snapshot', 'kill'), after('lagging', 'leader-loss')]),
@@ -75,17 +78,26 @@ function electionsBeforeRepair(nodes: number, abilities: Abilities): ScenarioSou
   return states.map((state) => builtIn(`${state}/leader-loss`, {}, adaptationsFor(nodes, abilities)[state]));
 }
 
+/** Whether a node with the contract has messages that the lab can read is known only once it runs. */
+function isInCore({ name }: ScenarioSource, { capture, contract }: Abilities): boolean {
+  return !capture || (contract && name === 'diverged/leader-loss');
+}
+
 /**
  * The scenarios that take a store long, or show little without its messages and sessions. A store gets them
- * if the core leaves time.
+ * in this order, if the core leaves time.
  */
 export const optionalForStores: readonly string[] = [
-  'missed-change/disconnect',
+  'elections/two-candidates',
+  'elections/slow-start',
   'took-snapshot/kill',
   'lagging/leader-loss',
-  'elections/slow-start',
-  'elections/concurrent-candidates',
   'clients/late-requests',
+  'missed-change/disconnect',
+  'elections/figure-8',
+  'elections/vote-across-restart',
+  'elections/late-votes',
+  'elections/second-leadership',
 ];
 
 /** Ends a run. The property `available` needs one majority to last for longer than the limit for recovery. */
@@ -105,7 +117,8 @@ export function furtherScenarios(nodes: number, abilities: Abilities): ScenarioS
     builtIn('elections/long-tail'),
     builtIn('membership/restart-among-removed', { needs: ['contract'] }),
     builtIn('clients/retries-after-snapshot'),
-    ...(abilities.capture ? electionsBeforeRepair(nodes, abilities) : []),
+    ...electionsBeforeRepair(nodes, abilities).filter((source) => !isInCore(source, abilities)),
+    builtIn('elections/concurrent-candidates'),
     builtIn('snapshots/partition-during-snapshot-install'),
     builtIn('membership/split-entering-joint'),
     builtIn('membership/repeated-change', { needs: ['contract'] }),

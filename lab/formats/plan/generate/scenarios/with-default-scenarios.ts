@@ -24,9 +24,9 @@ export function withDefaultScenarios(plan: Plan, limits: ScenarioLimits): Plan {
   const { nodes, abilities } = limits;
   const chooser = new Chooser(limits);
   const all = coreScenarios(nodes, abilities, limits.timeoutMs);
-  const optional = all.filter(
-    ([first]) => !abilities.contract && optionalForStores.includes(first?.name ?? ''),
-  );
+  const optional = abilities.contract
+    ? []
+    : optionalForStores.flatMap((name) => all.filter(([first]) => first?.name === name));
   const core = all.filter((each) => !optional.includes(each));
   const omittedScenarios = core.flatMap((alternatives) => {
     const reason = chooser.take(alternatives, ofCore);
