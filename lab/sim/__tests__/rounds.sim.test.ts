@@ -35,6 +35,8 @@ test.each([
   ['elections/restarted-voter', 'forgets-vote'],
   ['elections/votes-of-several-terms', 'counts-old-votes'],
   ['elections/second-leadership', 'counts-old-acknowledgements'],
+  ['elections/second-leadership', 'compares-logs-by-length'],
+  ['elections/second-leadership', 'obeys-old-leaders'],
   ['elections/long-tail', 'commits-earlier-terms'],
   ['membership/change-before-commit', 'changes-too-early'],
   ['membership/split-while-joint', 'elected-by-union'],

@@ -13,11 +13,13 @@ export function coreScenarios(nodes: number, abilities: Abilities, timeoutMs: nu
   const after = (state: StateName, ...faults: string[]): Alternatives =>
     faults.map((fault) => builtIn(`${state}/${fault}`, {}, adaptations[state]));
   // A node whose messages the lab can read gets conformance tests for these rules.
-  const withoutCapture = [
-    ...electionsBeforeRepair(nodes, abilities).filter((source) => isInCore(source, abilities)),
-    // A restart would rebuild a state machine that has applied the wrong entries.
-    ...(abilities.capture ? [] : [after('overwritten', 'disconnect')]),
-  ];
+  const withoutCapture = abilities.capture
+    ? []
+    : [
+        ...electionsBeforeRepair(nodes, abilities),
+        // A restart would rebuild a state machine that has applied the wrong entries.
+        after('overwritten', 'disconnect'),
+      ];
   return [
     builtIn('partitions/isolated-leader'),
     builtIn('clients/duplicates'),
@@ -29,12 +31,12 @@ export function coreScenarios(nodes: number, abilities: Abilities, timeoutMs: nu
     builtIn('elections/old-acknowledgements'),
     builtIn('elections/votes-of-several-terms'),
     ...withoutCapture,
-    // These five need no captured messages.
-    builtIn('elections/two-candidates'),
-    builtIn('elections/figure-8'),
-    builtIn('elections/vote-across-restart'),
+    // These five need no captured messages. Whether a node with the contract has any is known only once it runs.
+    builtIn('elections/two-candidates', { isOdd: true }),
+    builtIn('elections/figure-8', { isOdd: true }),
+    builtIn('elections/vote-across-restart', { isOdd: true }),
     builtIn('elections/late-votes', { needs: ['contract'] }),
-    builtIn('elections/second-leadership', { needs: ['contract'] }),
+    builtIn('elections/second-leadership', { isOdd: true, needs: ['contract'] }),
     // No restart comes just before this, because a store may change its members through gossip.
     after('joined', 'write-and-kill', 'disconnect'),
     builtIn('crashes/followers-lose-power'),
@@ -78,11 +80,6 @@ function electionsBeforeRepair(nodes: number, abilities: Abilities): ScenarioSou
   return states.map((state) => builtIn(`${state}/leader-loss`, {}, adaptationsFor(nodes, abilities)[state]));
 }
 
-/** Whether a node with the contract has messages that the lab can read is known only once it runs. */
-function isInCore({ name }: ScenarioSource, { capture, contract }: Abilities): boolean {
-  return !capture || (contract && name === 'diverged/leader-loss');
-}
-
 /**
  * The scenarios that take a store long, or show little without its messages and sessions. A store gets them
  * in this order, if the core leaves time.
@@ -117,7 +114,7 @@ export function furtherScenarios(nodes: number, abilities: Abilities): ScenarioS
     builtIn('elections/long-tail'),
     builtIn('membership/restart-among-removed', { needs: ['contract'] }),
     builtIn('clients/retries-after-snapshot'),
-    ...electionsBeforeRepair(nodes, abilities).filter((source) => !isInCore(source, abilities)),
+    ...(abilities.capture ? electionsBeforeRepair(nodes, abilities) : []),
     builtIn('elections/concurrent-candidates'),
     builtIn('snapshots/partition-during-snapshot-install'),
     builtIn('membership/split-entering-joint'),

@@ -88,7 +88,7 @@ export class Chooser {
   }
 
   #whyImpossible(
-    { nodesMin = 3, nodesMax: votersMax = Infinity, needs = [], extraKinds = [] }: ScenarioSource,
+    { nodesMin = 3, nodesMax: votersMax = Infinity, isOdd = false, needs = [], extraKinds = [] }: ScenarioSource,
     scenario: Scenario,
   ): string | undefined {
     const { nodes, kinds, changesJointly, abilities } = this.limits;
@@ -113,6 +113,7 @@ export class Chooser {
     if (!changesJointly && scenario.changesJointly) return 'an adapter changes one voter at a time';
     if (nodes < nodesMin) return `the cluster has fewer than ${nodesMin} nodes`;
     if (nodes > votersMax) return `the cluster has more than ${votersMax} nodes`;
+    if (isOdd && nodes % 2 === 0) return 'the cluster has an even number of nodes';
     return this.#sparesWith(scenario) > Math.min(sparesMax, nodesMax - nodes)
       ? 'no spare node is left'
       : undefined;

@@ -20,6 +20,8 @@ export interface Requirements {
   /** Default: the file's `nodes`, or else 3. */
   readonly nodesMin?: number;
   readonly nodesMax?: number;
+  /** Whether it needs an odd number of voters, of which one can complete two majorities. */
+  readonly isOdd?: boolean;
   readonly needs?: readonly (keyof Abilities)[];
 }
 
