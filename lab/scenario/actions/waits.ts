@@ -4,7 +4,14 @@ import { LineError, type Line, type Nodes } from '../line.ts';
 
 /** What a status shows about a node. */
 export const nodeStates = ['leads', 'has-uncommitted', 'has-snapshot', 'catches-up'] as const;
-export const clusterStates = ['leader', 'no-leader', 'two-candidates', 'changing', 'done', 'responses'] as const;
+export const clusterStates = [
+  'leader',
+  'no-leader',
+  'two-candidates',
+  'changing',
+  'done',
+  'responses',
+] as const;
 export const nodeEvents = [...nodeStates, ...eventNames, 'prints'] as const;
 
 const chunksMax = 10_000;

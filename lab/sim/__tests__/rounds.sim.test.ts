@@ -66,7 +66,10 @@ const countsOldVotes: Variant = {
   hooks: (state) => ({
     step(input, next) {
       if (input.kind !== 'message' || input.message.kind !== 'vote') return next(input);
-      return next({ ...input, message: { ...input.message, term: Math.max(input.message.term, state.term) } });
+      return next({
+        ...input,
+        message: { ...input.message, term: Math.max(input.message.term, state.term) },
+      });
     },
   }),
 };
@@ -77,12 +80,18 @@ test.each<[string, string[], Variant]>([
   ['elections/figure-8', [...plain, 'no-no-op'], withBugs('commits-earlier-terms')],
   ['elections/vote-across-restart', plain, withBugs('forgets-vote')],
   ['elections/late-votes', plain, countsOldVotes],
-])('without captured messages, %s fails a node with the variants %j only if it has the bug', async (name, names, bug) => {
-  const correct = withVariants(names);
-  const faulty = { ...correct, ...merge([...withNeeded(names).flatMap((each) => variants[each] ?? []), bug]) };
-  expect((await play(textOf(name), faulty, false)).verdict).toBe('fail');
-  expect((await play(textOf(name), correct, false)).finding).toBeUndefined();
-});
+])(
+  'without captured messages, %s fails a node with the variants %j only if it has the bug',
+  async (name, names, bug) => {
+    const correct = withVariants(names);
+    const faulty = {
+      ...correct,
+      ...merge([...withNeeded(names).flatMap((each) => variants[each] ?? []), bug]),
+    };
+    expect((await play(textOf(name), faulty, false)).verdict).toBe('fail');
+    expect((await play(textOf(name), correct, false)).finding).toBeUndefined();
+  },
+);
 
 test('voters that were cut off before they learned of a change need not serve without an old majority', async () => {
   const text = textOf('missed-promotion/leader-loss').replace(/(wait done.*\n)[^]*?(let away)/, '$1$2');

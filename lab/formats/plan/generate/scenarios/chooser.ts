@@ -74,7 +74,7 @@ export class Chooser {
       this.chosen.push({ name: count === 1 ? name : `${name}-${count}`, text, ...marks });
       for (const { kind } of faultsOf(scenario)) this.kinds.add(kind);
       this.spares = this.#sparesWith(scenario);
-      this.lengthMs += this.#estimateMs(scenario);
+      this.lengthMs += this.estimateMs(scenario);
       return undefined;
     }
     return firstReason;
@@ -88,7 +88,13 @@ export class Chooser {
   }
 
   #whyImpossible(
-    { nodesMin = 3, nodesMax: votersMax = Infinity, isOdd = false, needs = [], extraKinds = [] }: ScenarioSource,
+    {
+      nodesMin = 3,
+      nodesMax: votersMax = Infinity,
+      isOdd = false,
+      needs = [],
+      extraKinds = [],
+    }: ScenarioSource,
     scenario: Scenario,
   ): string | undefined {
     const { nodes, kinds, changesJointly, abilities } = this.limits;
@@ -128,7 +134,7 @@ export class Chooser {
     return this.spares + Math.max(scenario.spares, removals.length);
   }
 
-  #estimateMs(scenario: Scenario): number {
+  estimateMs(scenario: Scenario): number {
     const { timeoutMs } = this.limits;
     const ofActions = basicActions(scenario).map((action) =>
       action.kind === 'sleep'

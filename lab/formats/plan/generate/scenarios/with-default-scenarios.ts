@@ -4,7 +4,7 @@ import type { Plan } from '../../plan.ts';
 import { coreScenarios, furtherScenarios, longOutage, openingsFor, optionalForStores } from './catalogue.ts';
 import { Chooser, scenariosMax, type ScenarioLimits } from './chooser.ts';
 import { nextEpisode } from './episodes.ts';
-import type { Alternatives } from './source.ts';
+import type { Alternatives, ScenarioSource } from './source.ts';
 import { needsOf, withChosen } from './with-chosen.ts';
 
 /** A shorter plan has no time for the core. */
@@ -39,11 +39,13 @@ export function withDefaultScenarios(plan: Plan, limits: ScenarioLimits): Plan {
   for (const alternatives of optional) if (hasTime()) chooser.take(alternatives);
   const further = furtherScenarios(nodes, abilities).filter((source) => chooser.canRun(source));
   const furtherPerRun = Math.ceil(further.length / seedsPerCycle);
+  const msOf = (source: ScenarioSource): number => chooser.estimateMs(chooser.parse(source));
   let episodes = 0;
   for (let turn = 0; turn === 0 || hasTime(); turn += 1) {
     const first = ((plan.seed + turn) * furtherPerRun) % further.length;
-    for (const source of [...further, ...further].slice(first, first + furtherPerRun))
-      if (hasTime()) chooser.take([source]);
+    // The longest comes last, so that it does not use up the time of the others.
+    const ofTurn = [...further, ...further].slice(first, first + furtherPerRun);
+    for (const source of ofTurn.toSorted((a, b) => msOf(a) - msOf(b))) if (hasTime()) chooser.take([source]);
     for (const alternatives of shortEpisodes(chooser, random)) {
       if (episodes >= episodesMin && !hasTime()) break;
       if (chooser.take(alternatives) === undefined) episodes += 1;
