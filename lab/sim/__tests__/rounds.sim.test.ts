@@ -65,11 +65,9 @@ const plain = ['no-pre-vote', 'no-leader-stickiness', 'no-check-quorum'];
 const countsOldVotes: Variant = {
   hooks: (state) => ({
     step(input, next) {
-      if (input.kind !== 'message' || input.message.kind !== 'vote') return next(input);
-      return next({
-        ...input,
-        message: { ...input.message, term: Math.max(input.message.term, state.term) },
-      });
+      if (input.kind === 'message' && input.message.kind === 'vote' && input.message.term < state.term)
+        next({ ...input, message: { ...input.message, term: state.term } });
+      else next(input);
     },
   }),
 };
