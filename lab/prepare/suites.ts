@@ -22,7 +22,7 @@ const suites: readonly Suite<Simulator>[] = [
   {
     stages: ['scenarios'],
     isDefault: (testbed) =>
-      ownCodeSimulator(testbed) !== undefined || clockFor(testbed, { kind: 'separate-clocks' }) === 'real',
+      ownCodeSimulator(testbed) !== undefined || clockFor(testbed, { kind: 'case' }) === 'real',
     load: async () => (await import('../sim/index.ts')).scenarios(),
   },
   {

@@ -153,6 +153,11 @@ test('a pass lists what was not tested', async () => {
   expectGolden(text, new URL('testdata/stages-passed.golden.txt', import.meta.url));
 });
 
+test("a stage's caveat directly follows the headline of a pass", async () => {
+  const text = await printed(passed, { ...skipped, caveat: 'No clock was stepped.' });
+  expect(text).toMatch(/^PASS .*\n +but +No clock was stepped\.$/m);
+});
+
 test('a pass does not hide the failures that were expected', async () => {
   const expected = { ...failure, isExpected: true };
   const text = await printed({ ...passed, checks: [...passed.checks, expected, expected] });

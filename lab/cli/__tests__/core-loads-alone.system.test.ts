@@ -51,7 +51,7 @@ test('explaining a failed run loads no part', async () => {
 });
 
 testOnLinux('a store in a network of its own')(
-  'verify of a store without a peer protocol loads only the API checks',
+  'verify of a store without a peer protocol loads only the API checks and the list of scenarios',
   async () => {
     const adapter = join(labRoot, 'bench/yaml-power/reference.yaml');
     const node = referenceCommand(process.execPath, await referenceNodeDirectory(), undefined)
@@ -65,6 +65,6 @@ testOnLinux('a store in a network of its own')(
     });
     expect(stdout).toMatch(/api .* checks passed[^]*search/);
     expect(modules).toContain('conformance/api/index.ts');
-    expect(ofParts.filter((path) => !path.startsWith('conformance/api/'))).toEqual([]);
+    expect(ofParts.filter((path) => !/^(?:conformance\/api|sim)\//.test(path))).toEqual([]);
   },
 );

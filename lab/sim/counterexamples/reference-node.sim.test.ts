@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { builtInText } from '../../scenario/catalogue.ts';
 import { parseScenario } from '../../scenario/parse-scenario.ts';
 import { referenceSimulator } from '../simulator/reference-simulator.ts';
-import { allScenarios } from './handwritten.ts';
+import { allScenarios, realScenarios } from './handwritten.ts';
 import { seedsPerCycle, variantRuns } from './testdata/reference-runs.ts';
 import { isServiceTopic } from '../../scenario/topics.ts';
 
@@ -18,6 +18,13 @@ test.each(allScenarios.filter(({ topic }) => !isServiceTopic(topic)))(
   },
 );
 
+test.each(realScenarios.filter((each) => !allScenarios.includes(each)))(
+  'the reference node shows no harm in $name',
+  async ({ name }) => {
+    expect((await run(name)).harm).toBeUndefined();
+  },
+);
+
 test.each([
   ['counts-old-votes', 'election/late-vote', 'two-leaders'],
   ['obeys-old-leaders', 'election/deposed-leaders', 'crash'],
@@ -25,6 +32,10 @@ test.each([
   ['never-rejects', 'replication/lagging-follower', 'no-progress'],
   ['early-ack', 'replication/lagging-follower', 'lost-write'],
   ['denies-appended', 'replication/figure-8', 'different-commands'],
+  ['keeps-votes-of-lost-elections', 'election/votes-of-two-terms', 'two-leaders'],
+  ['reads-too-early', 'replication/read-at-new-leader', 'lost-write'],
+  ['reads-at-followers', 'replication/read-at-follower', 'lost-write'],
+  ['counts-pre-votes', 'election/late-pre-vote', 'two-leaders'],
   ['forgets-vote', 'persistence/granted-vote', 'two-leaders'],
   ['never-flushes', 'persistence/power-cut', 'different-commands'],
   ['forgets-snapshot', 'snapshots/restart-all', 'lost-write'],

@@ -84,9 +84,9 @@ export async function runScenarioFile(
 ): Promise<StageResult> {
   const attempt = (): Promise<ClockedRun> => simulator.runClocked(scenario, { signal: context.signal });
   let run = await attempt();
-  for (let runs = 1; simulator.isRepeatable === false && runs < realRuns && run.harm === undefined; runs++) {
+  for (let runs = 1; simulator.isRepeatable === false && runs < realRuns && (run.harm ?? run.unsupported) === undefined; runs++) {
     const next = await attempt();
-    if (next.harm !== undefined || (run.miss ?? run.limit ?? run.unsupported) !== undefined) run = next;
+    if (next.harm !== undefined || (next.unsupported ?? run.miss ?? run.limit) !== undefined) run = next;
   }
   if (context.signal.aborted) throw interrupted(`while running ${file}`);
   const name = `replay-${basename(file, '.scenario')}`;

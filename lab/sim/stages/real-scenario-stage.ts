@@ -9,7 +9,6 @@ import { outcomeOf, skippedStage, type StageResult } from '../../stages/result.t
 import { featureSkip, interrupted, type StageContext } from '../../stages/stage.ts';
 import type { Testbed } from '../../stages/testbed/testbed.ts';
 import { countOf } from '../../support/count-of.ts';
-import type { Skip } from '../../support/check-outcome.ts';
 import { withoutFeatures } from '../../conformance/harness/outcome.ts';
 import { type CounterexampleResult, resultOfTrial } from '../counterexamples/find-counterexamples.ts';
 import { expanded, forRealNodes, usualRealTests } from '../counterexamples/real-tests.ts';
@@ -19,15 +18,13 @@ import type { Simulator } from '../simulator/simulator.ts';
 import { SteppedNodes } from '../stepped/stepped-nodes.ts';
 import { conclude, runScenarioFile, type ScenarioFile } from './counterexample-stage.ts';
 import { type Explained, explained } from './report-counterexample.ts';
-import { stageName } from './select-tests.ts';
+import { stageName, uncontrolled } from './select-tests.ts';
 
-/**
- * No further test starts this long after the stage's start. A store's slow starts may not leave the time for all
- * handwritten ones either, and its search needs the rest of the command's.
- */
-const limitsMs = { contract: 65_000, store: 30_000, thorough: 600_000 };
-
-/** So many generated tests run even on a slow node, unless it is a store. */
+/** No further test starts this long after the stage's start, unless it is one of those that always run. */
+const limitsMs = { usual: 65_000, thorough: 600_000 };
+/** A store may take minutes to start, and its search needs the command's time. So its stage ends after this in any case. */
+const storeMsMax = 40_000;
+/** So many generated tests run even on a slow node. */
 const generatedMin = 8;
 
 type RealTestbed = Testbed<Simulator> & { readonly node: BuiltNode };
@@ -38,16 +35,17 @@ export async function realScenarioStage(
   outer: StageContext,
   selected?: readonly NamedTest[],
 ): Promise<StageResult> {
-  const { isThorough = false, signal } = outer;
-  const isStore = testbed.node.spec.adapter !== undefined;
-  const endMs = performance.now() + limitsMs[isThorough ? 'thorough' : isStore ? 'store' : 'contract'];
-  const context = { ...outer, out: join(outer.out, stageName) };
+  const { isThorough = false } = outer;
+  const isBounded = testbed.node.spec.adapter !== undefined && selected === undefined && !isThorough;
+  const signal = isBounded ? AbortSignal.any([outer.signal, AbortSignal.timeout(storeMsMax)]) : outer.signal;
+  const endMs = performance.now() + limitsMs[isThorough ? 'thorough' : 'usual'];
+  const context = { ...outer, signal, out: join(outer.out, stageName) };
   context.onProgress?.('calibrating');
   return withSteppedNodes(testbed, context, stageName, async (nodes) => {
     const wanted = selected?.flatMap(expanded) ?? usualRealTests(isThorough);
     const tests = wanted.filter((test) => suits(nodes, test));
     const handwritten = tests.filter(({ kind }) => kind === 'handwritten').length;
-    const runsMin = selected === undefined ? Number(!isStore) * (handwritten + generatedMin) : tests.length;
+    const runsMin = selected === undefined ? handwritten + generatedMin : tests.length;
     const trials = searchLoop(
       tests,
       async (test, { cancelled }) => {
@@ -58,7 +56,7 @@ export async function realScenarioStage(
     );
     const results: Explained<CounterexampleResult>[] = [];
     for await (const { test, trial } of trials) {
-      if (signal.aborted) break;
+      if (signal.aborted && trial.harm === undefined) break;
       context.onProgress?.(
         trial.harm === undefined
           ? `${results.length + 1} of ${countOf(tests.length, 'test')}`
@@ -71,10 +69,13 @@ export async function realScenarioStage(
     }
     const stage = conclude(results);
     if (outcomeOf(stage) === 'failed') return stage;
-    if (signal.aborted) throw interrupted('while looking for counterexamples');
+    if (outer.signal.aborted) throw interrupted('while looking for counterexamples');
     if (outcomeOf(stage) === 'inconclusive' || results.length === 0)
       return uncontrolled(stageName, {
-        reason: 'most scenarios did not reach their state',
+        reason:
+          results.length === 0
+            ? 'no scenario had the time to run'
+            : 'most scenarios did not reach their state',
         remedy: 'Some correct designs cannot get into every state.',
       });
     const lacksSnapshots =
@@ -113,11 +114,6 @@ async function withSteppedNodes(
   if ('reason' in opened) return uncontrolled(name, opened);
   await using nodes = opened;
   return await use(nodes);
-}
-
-function uncontrolled(name: string, skip: Skip): StageResult {
-  const caveat = `The lab could not decide the elections, so rare orders of messages went untested: ${skip.reason}. ${skip.remedy}`;
-  return { ...skippedStage(name, 'feature', skip), caveat };
 }
 
 function suits({ features, fixedSize, survivesRestarts }: SteppedNodes, test: CounterexampleTest): boolean {

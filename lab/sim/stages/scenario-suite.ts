@@ -2,10 +2,18 @@
 import { skippedStage } from '../../stages/result.ts';
 import type { Stage } from '../../stages/stage.ts';
 import type { OpenSuite, SuiteCall, SuiteTests } from '../../stages/suite.ts';
+import { noSeparateClocks } from '../../stages/testbed/host.ts';
 import { ownCodeSimulator, simulatorIn } from '../../stages/testbed/testbed.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import type { Simulator } from '../simulator/simulator.ts';
-import { aimedStageName, aimOf, testsNamed, usualTests, withoutStalls } from './select-tests.ts';
+import {
+  aimedStageName,
+  aimOf,
+  testsNamed,
+  uncontrolled,
+  usualTests,
+  withoutStalls,
+} from './select-tests.ts';
 import { type SimTestbed, steppedTestbed } from './sim-testbed.ts';
 
 export const scenarios: SuiteTests<Simulator> = {
@@ -34,6 +42,7 @@ function open({ testbed, names, request: { stages, stalls = true } }: SuiteCall<
           context,
           names && testsNamed(names),
         );
+      if (simulatorIn(testbed) === undefined) return uncontrolled(stage, noSeparateClocks);
       const tests =
         names === undefined
           ? usualTests({ isThorough, hasRaces: simulatorIn(testbed)?.stallable !== undefined })

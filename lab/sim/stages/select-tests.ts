@@ -14,6 +14,8 @@ import type { Aim } from '../counterexamples/aimed-search.ts';
 import type { CounterexampleFinding } from './report-counterexample.ts';
 import type { StageContext } from '../../stages/stage.ts';
 import { raftRuleNames } from '../../check/rules/rules.ts';
+import { skippedStage, type StageResult } from '../../stages/result.ts';
+import type { Skip } from '../../support/check-outcome.ts';
 
 export const stageName = 'scenarios';
 
@@ -23,6 +25,12 @@ export const aimedStageName = 'aimed';
 const thoroughEffort = 10;
 /** A node without goroutines has no races, and the stage `search` is cheap for it. */
 const withoutRacesEffort = 1 / 4;
+
+/** The result for real nodes whose clocks or messages the lab does not control. */
+export function uncontrolled(name: string, skip: Skip): StageResult {
+  const caveat = `The lab could not decide the elections, because ${skip.reason}. ${skip.remedy}`;
+  return { ...skippedStage(name, 'feature', skip), caveat };
+}
 
 export function usualTests({
   isThorough = false,

@@ -1,6 +1,5 @@
 /** A testbed as the simulator's own stages see it. */
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
-import { noSeparateClocks } from '../../stages/testbed/host.ts';
 import { hostFor, isHost, type LocalTestbed, type Testbed } from '../../stages/testbed/testbed.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import type { ClockedSimulator, Simulator } from '../simulator/simulator.ts';
@@ -16,7 +15,7 @@ export type LocalSimTestbed = LocalTestbed<Simulator>;
 export function clockedSimulator({ service, virtual }: SimTestbed): ClockedSimulator | Skip {
   return (
     service ??
-    (isHost(virtual) ? (virtual.whyNot({ kind: 'separate-clocks' }) ?? virtual.simulator) : noSeparateClocks)
+    (isHost(virtual) ? (virtual.whyNot({ kind: 'separate-clocks' }) ?? virtual.simulator) : virtual)
   );
 }
 

@@ -13,6 +13,7 @@ const electionMs = 150;
 
 const remedies = {
   idle: 'Let each thread sleep or wait when it has nothing to do.',
+  time: 'To give it more, run verify --stage scenarios --thorough.',
   crash: 'The other stages show whether that also happens with real clocks.',
   timers: 'Measure time with the clock, sleeps and timed waits, and not with signals or the cycle counter.',
   links: "Send Raft's messages over TCP, to the addresses that the lab assigns to the peers.",
@@ -71,7 +72,11 @@ export class Calibrator {
     const executor = this.#executor;
     const { harm, limit } = executor.ending() ?? {};
     const clause = (sentence: string): string => sentence.replace(/\.$/, '');
-    if (limit !== undefined) return { reason: clause(limit.message), remedy: remedies.idle };
+    if (limit !== undefined)
+      return {
+        reason: clause(limit.message),
+        remedy: remedies[limit.kind === 'stuck' ? 'idle' : limit.kind === 'slow' ? 'time' : 'timers'],
+      };
     if (harm?.kind === 'crash')
       return { reason: `on the lab's clock, ${clause(harm.seen)}`, remedy: remedies.crash };
     if (harm !== undefined) return undefined;

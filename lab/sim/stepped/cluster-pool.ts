@@ -1,5 +1,6 @@
 /** Lends stepped clusters to one scenario after another. To empty a cluster is much quicker than to create one. */
 import { randomBytes } from 'node:crypto';
+import { addAbortListener } from 'node:events';
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Cluster, ClusterOptions } from '../../cluster/cluster.ts';
@@ -26,9 +27,12 @@ interface Pooled {
 export class ClusterPool implements AsyncDisposable {
   readonly #node: BuiltNode;
   readonly #settings: PoolSettings;
+  readonly #signal: AbortSignal;
   readonly #idle = new Set<Pooled>();
 
-  constructor(node: BuiltNode, settings: PoolSettings) {
+  /** @param signal ends all runs */
+  constructor(node: BuiltNode, settings: PoolSettings, signal: AbortSignal) {
+    this.#signal = signal;
     this.#node = node;
     this.#settings = settings;
   }
@@ -52,6 +56,7 @@ export class ClusterPool implements AsyncDisposable {
       stepper.resetClock(Math.random() * offsetMsMax);
     }
     const user = (pooled.user = new RealCluster(cluster, steppers, options));
+    using _ = addAbortListener(this.#signal, () => user.abort());
     const result = await use(user);
     if (user.limit !== undefined) return result;
     await Promise.all(cluster.nodes.map((node) => cluster.kill(node).then(() => cluster.wipe(node))));

@@ -47,6 +47,7 @@ export class RealCluster implements ClockedCluster, Surroundings {
   readonly #beganMs = performance.now();
   readonly #queue: (() => Promise<unknown>)[] = [];
   #exited = Promise.withResolvers<undefined>();
+  #onAbort: (() => void) | undefined;
   #hasStarted = false;
 
   constructor(cluster: Cluster, steppers: ReadonlyMap<NodeId, Stepper>, options: RealOptions) {
@@ -102,6 +103,12 @@ export class RealCluster implements ClockedCluster, Surroundings {
     this.#exited.resolve(undefined);
   }
 
+  /** Ends the run at once, without a verdict. */
+  abort(): void {
+    this.limit ??= { node: '', atNs: 0, kind: 'slow', message: 'the time was up', at: undefined };
+    this.#onAbort?.();
+  }
+
   enqueue(work: () => Promise<unknown>): void {
     this.#queue.push(work);
   }
@@ -153,7 +160,7 @@ export class RealCluster implements ClockedCluster, Surroundings {
     } catch (error) {
       node.state = 'down';
       if (!(error instanceof NodeStartError)) throw error;
-      if (error.exit === undefined) this.#giveUp(node, error.message);
+      if (error.exit === undefined) this.#giveUp(node, error.message, 'protocol');
       else this.seeExit(error.exit);
     }
   }
@@ -200,6 +207,7 @@ export class RealCluster implements ClockedCluster, Surroundings {
   async #awaitQuiet(busy: readonly RealNode[]): Promise<void> {
     const timeout = Promise.withResolvers<true>();
     const timer = setTimeout(timeout.resolve, busyMsMax, true);
+    this.#onAbort = () => timeout.resolve(true);
     const isLate = await Promise.race([
       timeout.promise,
       Promise.all(busy.map(({ stepper }) => stepper.run(0))),
@@ -232,7 +240,7 @@ export class RealCluster implements ClockedCluster, Surroundings {
   }
 
   /** Ends the run without a verdict. */
-  #giveUp(node: RealNode, message: string): void {
-    this.limit ??= { node: node.id, atNs: node.nowNs(), kind: 'stuck', message, at: undefined };
+  #giveUp(node: RealNode, message: string, kind: ExceededLimit['kind'] = 'stuck'): void {
+    this.limit ??= { node: node.id, atNs: node.nowNs(), kind, message, at: undefined };
   }
 }

@@ -10,7 +10,7 @@ import { fixedSizeOf } from '../../hosts/cluster-size.ts';
 import { isStatic } from '../../os/c-program.ts';
 import { clockedTimes, type Scenario } from '../../scenario/scenario.ts';
 import { readyTimeoutMs, type StageContext, toleratingCleanup } from '../../stages/stage.ts';
-import { messageOf } from '../../support/lab-error.ts';
+import { LabError, messageOf } from '../../support/lab-error.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { type ClockedOptions, type ClockedRun, runClocked } from '../clocked/run-clocked.ts';
 import type { ClockedSimulator } from '../simulator/simulator.ts';
@@ -46,11 +46,8 @@ export class SteppedNodes implements ClockedSimulator, AsyncDisposable {
     const why = await whyNoRecorder(node);
     if (why !== undefined) return why;
     const { times: { heartbeatMs, electionMs } = clockedTimes } = await planOptionsForAdapter(adapter);
-    const pool = new ClusterPool(toleratingCleanup(node, context), {
-      heartbeatMs,
-      electionMs,
-      readyTimeoutMs: readyTimeoutMs(context),
-    });
+    const settings = { heartbeatMs, electionMs, readyTimeoutMs: readyTimeoutMs(context) };
+    const pool = new ClusterPool(toleratingCleanup(node, context), settings, context.signal);
     await using unlessCalibrated = new AsyncDisposableStack();
     const nodes = unlessCalibrated.use(
       new SteppedNodes(
@@ -61,7 +58,7 @@ export class SteppedNodes implements ClockedSimulator, AsyncDisposable {
         await unsupportedFaultsOf(adapter),
       ),
     );
-    const problem = await nodes.#calibrate(electionMs[0], context.signal);
+    const problem = await nodes.#calibrate(electionMs[0], context.signal).catch(whyNoCluster);
     if (problem !== undefined) return { reason: problem.reason, remedy: problem.remedy };
     unlessCalibrated.move();
     return nodes;
@@ -174,4 +171,14 @@ async function whyNoRecorder({ kind }: BuiltNode): Promise<Skip | undefined> {
       remedy,
     };
   }
+}
+
+/** The other stages may still work, as on an engine that cannot mount the lab's socket. If not, they explain the error. */
+function whyNoCluster(error: unknown): Skip {
+  if (!(error instanceof LabError)) throw error;
+  const [cause = ''] = error.message.split(/\.(?:\s|$)/);
+  return {
+    reason: `the nodes did not start under the recorder (${cause})`,
+    remedy: 'If they run in containers, try them as processes.',
+  };
 }

@@ -16,7 +16,7 @@ export type Test = Purpose &
   );
 
 export const noSeparateClocks: Skip = {
-  reason: 'the lab cannot step the clocks of the services in a Compose file',
+  reason: 'the services of a Compose file keep their own clocks',
   remedy: 'For separate clocks, run the nodes from a command or an image.',
 };
 

@@ -12,6 +12,7 @@ import {
   expectedIn,
   handwrittenScenarios,
   limitScenarios,
+  realScenarios,
   situations,
 } from '../../../../lab/sim/counterexamples/handwritten.ts';
 import { capitalized, code, linksTo, prose } from './text.ts';
@@ -44,8 +45,8 @@ export function scenariosPage(): MarkdownBlock[] {
       `### ${scenario.name}`,
       `${capitalized(titleOf(scenario))}: ${fileLink(scenario.name, `${scenario.name}.scenario`)}.`,
     ]),
-    '## Scenarios for starters and course code',
-    'The stage `scenarios` of [`verify`](verify.md) runs these in virtual time, where the lab controls every clock and message. They fail only on real harm, such as two leaders or a lost write. The last column names the rules whose violation can cause that harm. To run one, give its name to `verify --only`.',
+    '## Scenarios with separate clocks',
+    'The stage `scenarios` of [`verify`](verify.md) runs these in virtual time, or [on real nodes](stepped-clocks.md), and controls every clock and message. They fail only on real harm, such as two leaders or a lost write. The last column names the rules whose violation can cause that harm. To run one, give its name to `verify --only`.',
     markdownTable(
       ['scenario', 'what every correct Raft does', 'rules'],
       [...handwrittenScenarios, ...limitScenarios].map(({ name, rules }) => [
@@ -58,6 +59,13 @@ export function scenariosPage(): MarkdownBlock[] {
     markdownTable(
       ['scenario', 'what happens'],
       situations.map(({ name }) => [fileLink(name), prose(expectedIn(name))]),
+    ),
+    'Real nodes get these too.',
+    markdownTable(
+      ['scenario', 'what every correct Raft does'],
+      realScenarios
+        .filter((each) => !handwrittenScenarios.includes(each) && !situations.includes(each))
+        .map(({ name }) => [fileLink(name), prose(expectedIn(name))]),
     ),
   ];
 }
