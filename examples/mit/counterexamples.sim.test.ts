@@ -19,6 +19,7 @@ import { aimedSearch } from '../../lab/sim/counterexamples/aimed-search.ts';
 import { chooseNeighbours } from '../../lab/sim/counterexamples/choose-neighbours.ts';
 import { allScenarios } from '../../lab/sim/counterexamples/handwritten.ts';
 import { raftTopics } from '../../lab/scenario/topics.ts';
+import { sampled } from '../../lab/support/testing/sampled.ts';
 
 describeWithWasm()('a solution', () => {
   let built: GoProgram;
@@ -141,10 +142,12 @@ describeWithWasm()('a solution', () => {
     expect((await simulatorWith('leads-unchecked').runClocked(unstalled)).harm).toBeUndefined();
   });
 
-  test.each([
-    ['beats-when-busy counts-old-replies', 'committed-on-quorum'],
-    ['install-clears-log', 'truncates-conflicts-only'],
-  ] as const)('with the bug %s loses data in the search aimed at %s, once', async (sample, rule) => {
+  test.each(
+    sampled([
+      ['install-clears-log', 'truncates-conflicts-only'],
+      ['beats-when-busy counts-old-replies', 'committed-on-quorum'],
+    ] as const),
+  )('with the bug %s loses data in the search aimed at %s, once', async (sample, rule) => {
     const aim = { rules: [rule, rule], topics: raftTopics, earlier: [] };
     const outcomes = [];
     for await (const each of aimedSearch(simulatorWith(sample), aim, new AbortController().signal))

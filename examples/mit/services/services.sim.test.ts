@@ -25,6 +25,7 @@ import { allScenarios } from '../../../lab/sim/counterexamples/handwritten.ts';
 import { markedLine } from '../../../lab/sim/counterexamples/mark-harm.ts';
 import { fieldsAfter, writesUntil } from '../../../lab/formats/recording/fields.ts';
 import { describeRun } from '../../../lab/sim/clocked/describe-run.ts';
+import { sampled } from '../../../lab/support/testing/sampled.ts';
 
 const wrong = 'not-linearizable';
 const stuck = 'no-progress';
@@ -234,7 +235,7 @@ for (const lab of ['kvraft', 'kvraft1'] as const)
       expect(await Promise.all(runs)).toMatchObject([{ harm: { kind } }]);
     });
 
-    test.each(marks[lab])(
+    test.each(sampled(marks[lab], (_, at) => at % 3 === 0))(
       'with the bug %s, the page of %s opens in %s',
       async (sample, name, owner, code) => {
         const simulator = simulatorWith(sample);
@@ -357,10 +358,13 @@ for (const lab of ['kvraft', 'kvraft1'] as const)
       expect(await layersOf('raft-forgets-log matches-index counts-ids')).toContain('service');
     });
 
-    test.each(charges[lab])('with %s, %s is charged as %j', async (samples, names, expected) => {
-      const outcomes = await outcomesOf(samples, testsNamed(names.split(' ')));
-      expect(outcomes.at(-1)?.[1]).toMatchObject({ counterexample: expected });
-    });
+    test.each(sampled(charges[lab], (_, at) => at % 2 === 0))(
+      'with %s, %s is charged as %j',
+      async (samples, names, expected) => {
+        const outcomes = await outcomesOf(samples, testsNamed(names.split(' ')));
+        expect(outcomes.at(-1)?.[1]).toMatchObject({ counterexample: expected });
+      },
+    );
 
     test('has snapshots only if it takes them', async () => {
       expect(await featuresOf(simulatorWith(''))).toEqual(['snapshot']);

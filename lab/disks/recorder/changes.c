@@ -123,7 +123,8 @@ static void report_contents(struct call *call, int64_t result) {
   struct descriptor descriptor = kind == WRITE ? descriptor_of(call) : (struct descriptor){0};
   struct changed file = {.fd = open(call->file, O_RDONLY)};
   if (fstat(file.fd, &file.status) != 0) {
-    if (read_result(call->thread, &result)) report_unsupported("changed a file that the recorder may not read");
+    if (read_result(call->thread, &result))
+      report_unsupported("changed a file that the recorder may not read");
   } else if (kind == WRITE) report_write(call, descriptor, &file, result);
   else if (kind == ALLOCATE) report_allocation(call, &file);
   else report_length(call, &file.status);

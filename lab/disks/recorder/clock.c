@@ -20,8 +20,8 @@ static struct {
   int64_t base, wall_offset;
 } times;
 
-// In the mask 0xf3, each bit is a clock that the stub replaces: all up to 7, except those of CPU time. The mask
-// 0x21 has the wall clocks.
+// In the mask 0xf3, each bit is a clock that the stub replaces: all up to 7, except those of CPU time. The
+// mask 0x21 has the wall clocks.
 #if defined(__x86_64__)
 __asm__(".pushsection .rodata; .balign 8\n"
         "stub: .quad 0, 0\n"
@@ -105,7 +105,8 @@ void move_clock(int64_t ns) {
   if (ns <= 0) return;
   times.base += ns;
   for (struct process *process = processes; process != NULL; process = process->next)
-    if (process->vdso != 0) write_memory(process, process->vdso + stub_offset(), &times.base, sizeof times.base);
+    if (process->vdso != 0)
+      write_memory(process, process->vdso + stub_offset(), &times.base, sizeof times.base);
 }
 
 static uint64_t vdso_of(pid_t process) {

@@ -31,8 +31,8 @@ struct options {
 
 static _Noreturn void run_tracer(pid_t program, struct options options, int to_program, int from_program) {
   // EXITKILL kills the program if the tracer dies. Without a tracer, its filtered calls would fail.
-  const long flags = PTRACE_O_TRACESECCOMP | PTRACE_O_TRACESYSGOOD | PTRACE_O_EXITKILL |
-                       PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACEEXEC;
+  const long flags = PTRACE_O_TRACESECCOMP | PTRACE_O_TRACESYSGOOD | PTRACE_O_EXITKILL | PTRACE_O_TRACECLONE |
+                     PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACEEXEC;
   pid_t self = getpid();
   char byte;
   setsid();
@@ -88,7 +88,8 @@ int main(int count, char **arguments) {
   options.step = take_option(&arguments, end, "--step", 1);
   char **program = take_option(&arguments, end, "--", 0), **disk = options.disk;
   if (program == NULL) {
-    fputs("usage: recorder [--disk DIRECTORY EVENTS CONTROL] [--step SOCKET] -- PROGRAM [ARGUMENT...]\n", stderr);
+    fputs("usage: recorder [--disk DIRECTORY EVENTS CONTROL] [--step SOCKET] -- PROGRAM [ARGUMENT...]\n",
+          stderr);
     return EXIT_RECORDER;
   }
   if (disk && !open_controls(disk[2])) fail("cannot open the channel to the lab");

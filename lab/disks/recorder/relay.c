@@ -1,6 +1,6 @@
-// The other end of each of the program's connections. It runs in the program's network, where a byte has arrived
-// when the call that sends it returns. So once the program sleeps, the relay has all that it has sent. The lab
-// decides what happens to the bytes.
+// The other end of each of the program's connections. It runs in the program's network, where a byte has
+// arrived when the call that sends it returns. So once the program sleeps, the relay has all that it has
+// sent. The lab decides what happens to the bytes.
 
 #include "stepping.h"
 #include <errno.h>
@@ -111,7 +111,8 @@ static void queue_bytes(struct connection *connection, const char *data, size_t 
 
 void relay_message(enum message_kind kind, uint32_t id, const char *data, size_t length) {
   if (kind == DIAL) dial(id, data);
-  for (struct connection *connection = connections; connection < connections + connection_count; connection++) {
+  for (struct connection *connection = connections; connection < connections + connection_count;
+       connection++) {
     if (connection->id != id) continue;
     if (kind == DATA && length > 0) queue_bytes(connection, data, length);
     if (kind == END) connection->has_lab_ended = true;
@@ -142,7 +143,8 @@ static bool has_output(const struct connection *connection) {
 }
 
 static bool write_to(struct connection *connection) {
-  if (connection->unsent_length == 0) return connection->is_shut_down = shutdown(connection->fd, SHUT_WR) == 0;
+  if (connection->unsent_length == 0)
+    return connection->is_shut_down = shutdown(connection->fd, SHUT_WR) == 0;
   ssize_t count = send(connection->fd, connection->unsent, connection->unsent_length, MSG_NOSIGNAL);
   if (count < 0) return errno == EAGAIN;
   memmove(connection->unsent, connection->unsent + count, connection->unsent_length -= count);

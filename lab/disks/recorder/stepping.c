@@ -1,7 +1,8 @@
-// Takes the lab's commands from a Unix socket, runs the program's clock, and reports when the program is quiet:
-// no thread can run, and the relay has nothing to move.
+// Takes the lab's commands from a Unix socket, runs the program's clock, and reports when the program is
+// quiet: no thread can run, and the relay has nothing to move.
 //
-// A message in either direction is a `struct header`, followed by its data. ../stepper.ts describes each kind.
+// A message in either direction is a `struct header`, followed by its data. ../stepper.ts describes each
+// kind.
 
 #include "stepping.h"
 #include <poll.h>
@@ -18,11 +19,13 @@
 enum {
   // The clock stops at each deadline, but at most this often.
   STEP_NS_MIN = 500 * NS_PER_US,
-  // Runtimes sleep for microseconds in the middle of their work. Such a wait ends even if the clock is stopped,
+  // Runtimes sleep for microseconds in the middle of their work. Such a wait ends even if the clock is
+  // stopped,
   // until these waits have taken the allowance. Each run of the clock renews that.
   SHORT_WAIT_NS = 200 * NS_PER_US,
   ALLOWANCE_NS = 5 * NS_PER_MS,
-  // A thread may spin until the next millisecond. So each time that the program has used this much CPU time without
+  // A thread may spin until the next millisecond. So each time that the program has used this much CPU time
+  // without
   // becoming quiet, its clock moves by one.
   SPIN_NS = 50 * NS_PER_MS,
   // The pause between two looks at a busy program grows from the first of these to the second.
@@ -117,7 +120,8 @@ static void take_command(void) {
 }
 
 void prefer_short_turns(void) {
-  // The kernel's `struct sched_attr`, with the ordinary policy. Kernels before 6.12 ignore the length of a turn.
+  // The kernel's `struct sched_attr`, with the ordinary policy. Kernels before 6.12 ignore the length of a
+  // turn.
   struct {
     uint32_t size, policy;
     uint64_t flags;
@@ -190,7 +194,8 @@ static void on_busy(void) {
 static bool await_event(int64_t ns) {
   struct pollfd inputs[] = {{lab, POLLIN}, {child_signals, POLLIN}};
   struct signalfd_siginfo signal;
-  if (ppoll(inputs, LENGTH_OF(inputs), ns == NEVER ? NULL : &(struct timespec){0, ns}, NULL) <= 0) return false;
+  if (ppoll(inputs, LENGTH_OF(inputs), ns == NEVER ? NULL : &(struct timespec){0, ns}, NULL) <= 0)
+    return false;
   if (inputs[1].revents != 0 && read(child_signals, &signal, sizeof signal) < 0) _exit(1);
   if (inputs[0].revents != 0) take_command();
   return true;

@@ -15,7 +15,8 @@ enum message_kind { BEGIN, SKIP, RUN, QUIET, DIAL, ACCEPT, DATA, END, RESET, PRO
 // False if the program keeps the machine's clock, and only its connections are relayed.
 extern bool has_own_clock;
 
-// Makes this process and its descendants run as soon as they wake, because the lab waits for each of their steps.
+// Makes this process and its descendants run as soon as they wake, because the lab waits for each of their
+// steps.
 void prefer_short_turns(void);
 bool begin_stepping(const char *socket_path);
 // Call this whenever no thread has anything to report. Returns when one may have.

@@ -139,8 +139,8 @@ bool install_filter(bool records, bool steps) {
   load(offsetof(struct seccomp_data, nr));
   for (unsigned i = 0; steps && wait_at(i) != NULL; i++) trace_wait(i);
   for (unsigned i = 1; records && i < LENGTH_OF(syscalls); i++) trace_syscall(i);
-  // A ring would change files, and wait, without the tracer seeing it. The call fails as on an older kernel, and libuv
-  // then uses the calls above.
+  // A ring would change files, and wait, without the tracer seeing it. The call fails as on an older kernel,
+  // and libuv then uses the calls above.
   only_if(BPF_JEQ, IO_URING_SETUP, 1);
   decide(SECCOMP_RET_ERRNO | ENOSYS);
   only_if(BPF_JEQ, SYS_ioctl, 1 + 2 * LENGTH_OF(clone_requests));

@@ -56,8 +56,7 @@ bool set_result(pid_t thread, int64_t result, bool has_run) {
   registers.regs[0] = result;
   int none = -1;
   struct iovec number = {&none, sizeof none};
-  if (!has_run && ptrace(PTRACE_SETREGSET, thread, NT_ARM_SYSTEM_CALL, &number) != 0)
-    return false;
+  if (!has_run && ptrace(PTRACE_SETREGSET, thread, NT_ARM_SYSTEM_CALL, &number) != 0) return false;
 #endif
   return ptrace(PTRACE_SETREGSET, thread, NT_PRSTATUS, &general) == 0;
 }
@@ -67,7 +66,8 @@ bool set_argument(pid_t thread, int argument, uint64_t value) {
   struct iovec general = {&registers, sizeof registers};
   if (ptrace(PTRACE_GETREGSET, thread, NT_PRSTATUS, &general) != 0) return false;
 #if defined(__x86_64__)
-  unsigned long long *arguments[] = {&registers.rdi, &registers.rsi, &registers.rdx, &registers.r10, &registers.r8, &registers.r9};
+  unsigned long long *arguments[] = {&registers.rdi, &registers.rsi, &registers.rdx,
+                                     &registers.r10, &registers.r8,  &registers.r9};
   *arguments[argument - 1] = value;
 #else
   registers.regs[argument - 1] = value;

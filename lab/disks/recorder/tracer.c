@@ -59,7 +59,8 @@ static void begin_flush(struct call *call) {
 static void end_flush(struct call *call) {
   // read_result and set_result fail if the thread has been killed. Its flush must then have no effect.
   int64_t result;
-  if (call->has_run ? read_result(call->thread, &result) : set_result(call->thread, -call->flush_error, call->has_run))
+  if (call->has_run ? read_result(call->thread, &result)
+                    : set_result(call->thread, -call->flush_error, call->has_run))
     report_flush(call, "flush", call->thread);
   release(call);
 }

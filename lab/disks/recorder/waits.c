@@ -1,5 +1,5 @@
-// Makes timed waits follow the program's clock. The tracer removes the timeout from a call, and interrupts the
-// call when the clock reaches its deadline. A plain sleep does not enter the kernel at all.
+// Makes timed waits follow the program's clock. The tracer removes the timeout from a call, and interrupts
+// the call when the clock reaches its deadline. A plain sleep does not enter the kernel at all.
 
 #include "stepping.h"
 #include <errno.h>
@@ -94,7 +94,8 @@ static void begin_timeout(struct task *task, bool is_absolute) {
 
 static void begin_futex(struct task *task) {
   int command = task->arguments[2] & FUTEX_CMD_MASK;
-  if (command == FUTEX_WAIT || command == FUTEX_WAIT_BITSET) begin_timeout(task, command == FUTEX_WAIT_BITSET);
+  if (command == FUTEX_WAIT || command == FUTEX_WAIT_BITSET)
+    begin_timeout(task, command == FUTEX_WAIT_BITSET);
   else resume(task);
 }
 
@@ -122,7 +123,8 @@ static void take_timer(struct task *task) {
     resume(task);
     return;
   }
-  if (arguments[4] != 0) write_memory(task->process, arguments[4], &(struct itimerspec){0}, sizeof(struct itimerspec));
+  if (arguments[4] != 0)
+    write_memory(task->process, arguments[4], &(struct itimerspec){0}, sizeof(struct itimerspec));
   skip_call(task, 0);
 }
 
@@ -134,10 +136,12 @@ static size_t address_length(const struct task *task) {
 static void begin_connect(struct task *task) {
   size_t length = (socklen_t)task->arguments[3];
   memset(&task->dialled, 0, sizeof task->dialled);
-  read_memory(task->id, task->arguments[2], &task->dialled, length < sizeof task->dialled ? length : sizeof task->dialled);
+  read_memory(task->id, task->arguments[2], &task->dialled,
+              length < sizeof task->dialled ? length : sizeof task->dialled);
   struct sockaddr_in6 changed = task->dialled;
   bool is_mapped = changed.sin6_family == AF_INET6 && IN6_IS_ADDR_V4MAPPED(&changed.sin6_addr);
-  char *host = is_mapped ? (char *)&changed.sin6_addr + 12 : (char *)&changed + offsetof(struct sockaddr_in, sin_addr);
+  char *host =
+      is_mapped ? (char *)&changed.sin6_addr + 12 : (char *)&changed + offsetof(struct sockaddr_in, sin_addr);
   struct address address = {.port = changed.sin6_port};
   memcpy(&address.host, host, sizeof address.host);
   if ((!is_mapped && changed.sin6_family != AF_INET) || !redirect(&address)) {
@@ -192,7 +196,8 @@ static void end_wait(const struct task *task) {
 bool on_wait_return(pid_t thread) {
   struct task *task = task_of(thread);
   if (task == NULL || task->state == FREE) return false;
-  if (task->state == CONNECTS) write_memory(task->process, task->arguments[2], &task->dialled, address_length(task));
+  if (task->state == CONNECTS)
+    write_memory(task->process, task->arguments[2], &task->dialled, address_length(task));
   else end_wait(task);
   resume(task);
   return true;

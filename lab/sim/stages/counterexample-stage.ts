@@ -84,7 +84,11 @@ export async function runScenarioFile(
 ): Promise<StageResult> {
   const attempt = (): Promise<ClockedRun> => simulator.runClocked(scenario, { signal: context.signal });
   let run = await attempt();
-  for (let runs = 1; simulator.isRepeatable === false && runs < realRuns && (run.harm ?? run.unsupported) === undefined; runs++) {
+  for (
+    let runs = 1;
+    simulator.isRepeatable === false && runs < realRuns && (run.harm ?? run.unsupported) === undefined;
+    runs++
+  ) {
     const next = await attempt();
     if (next.harm !== undefined || (next.unsupported ?? run.miss ?? run.limit) !== undefined) run = next;
   }

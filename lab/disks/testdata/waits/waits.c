@@ -1,5 +1,5 @@
-// Each thread waits in its own way, for 100 ms at a time. After its first three waits, it prints its name and the
-// milliseconds that each clock has counted.
+// Each thread waits in its own way, for 100 ms at a time. After its first three waits, it prints its name and
+// the milliseconds that each clock has counted.
 
 #define _GNU_SOURCE
 #include <errno.h>
@@ -48,7 +48,8 @@ static int by_select(void) {
   fd_set set;
   FD_ZERO(&set);
   FD_SET(pair[0], &set);
-  return select(pair[0] + 1, &set, NULL, NULL, &(struct timeval){0, 100 * 1000}) == 0 && !FD_ISSET(pair[0], &set);
+  return select(pair[0] + 1, &set, NULL, NULL, &(struct timeval){0, 100 * 1000}) == 0 &&
+         !FD_ISSET(pair[0], &set);
 }
 
 static int by_signal(void) {
@@ -66,15 +67,18 @@ static int by_socket(void) {
 static int by_timerfd(void) {
   static int timer;
   long long count;
-  if (timer == 0) timerfd_settime(timer = timerfd_create(CLOCK_MONOTONIC, 0), 0, &(struct itimerspec){period, period}, NULL);
+  if (timer == 0)
+    timerfd_settime(timer = timerfd_create(CLOCK_MONOTONIC, 0), 0, &(struct itimerspec){period, period},
+                    NULL);
   return read(timer, &count, sizeof count) == sizeof count && count == 1;
 }
 
 static const struct way {
   const char *name;
   int (*wait)(void);
-} ways[] = {{"sleep", by_sleep},   {"deadline", by_deadline}, {"condition", by_condition}, {"poll", by_poll},      {"epoll", by_epoll},
-            {"select", by_select}, {"signal", by_signal},     {"socket", by_socket},       {"timerfd", by_timerfd}};
+} ways[] = {{"sleep", by_sleep},   {"deadline", by_deadline}, {"condition", by_condition},
+            {"poll", by_poll},     {"epoll", by_epoll},       {"select", by_select},
+            {"signal", by_signal}, {"socket", by_socket},     {"timerfd", by_timerfd}};
 
 static long long monotonic_ms(void) {
   struct timespec now;
@@ -99,6 +103,7 @@ static void *wait_three_times(void *argument) {
 int main(void) {
   if (socketpair(AF_UNIX, SOCK_STREAM, 0, pair) != 0) return 1;
   pthread_t thread;
-  for (unsigned i = 0; i < sizeof ways / sizeof *ways; i++) pthread_create(&thread, NULL, wait_three_times, (void *)&ways[i]);
+  for (unsigned i = 0; i < sizeof ways / sizeof *ways; i++)
+    pthread_create(&thread, NULL, wait_three_times, (void *)&ways[i]);
   pause();
 }
