@@ -147,6 +147,8 @@ export class Stepper implements Disposable {
 
   /** Connects an HTTP client to the node, once that has started. The node deals with each request at once. */
   async dialAsClient(port: 'listenPeer' | 'listenClient'): Promise<Socket> {
+    // A request must not wait for a later incarnation.
+    if (!this.isAttached && !this.#isExpected) throw new Error('the node is down');
     await this.attached;
     await this.run(0);
     return this.dial(this.options[port]).asSocket(() => {

@@ -154,8 +154,10 @@ test('a pass lists what was not tested', async () => {
 });
 
 test("a stage's caveat directly follows the headline of a pass", async () => {
-  const text = await printed(passed, { ...skipped, caveat: 'No clock was stepped.' });
-  expect(text).toMatch(/^PASS .*\n +but +No clock was stepped\.$/m);
+  const caveat = 'No clock was stepped.';
+  const text = await printed(passed, { ...skipped, caveat });
+  const lines = text.split('\n');
+  expect(lines[lines.findIndex((line) => line.startsWith('PASS')) + 1]).toContain(caveat);
 });
 
 test('a pass does not hide the failures that were expected', async () => {

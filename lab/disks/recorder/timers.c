@@ -1,6 +1,7 @@
 // The timeouts that the kernel would keep with a descriptor: that of a socket's reads, and that of a timerfd.
 
 #include "stepping.h"
+#include <poll.h>
 #include <stdio.h>
 #include <sys/timerfd.h>
 #include <unistd.h>
@@ -50,10 +51,10 @@ int64_t receive_timeout(pid_t thread, int fd) {
 // Makes the kernel's timer expire at once, or stops it. A lasting copy of the descriptor would keep it open.
 static bool set_in_kernel(pid_t process, int fd, bool expires) {
   int handle = syscall(PIDFD_OPEN, process, 0), copy = syscall(PIDFD_GETFD, handle, fd, 0);
-  struct itimerspec time = {.it_value.tv_nsec = expires}, left;
+  struct itimerspec time = {.it_value.tv_nsec = expires};
   bool is_set = timerfd_settime(copy, TFD_TIMER_ABSTIME, &time, NULL) == 0;
-  // Reading the timer takes its lock, so an expiry that has begun is complete afterwards.
-  if (is_set) timerfd_gettime(copy, &left);
+  // The expiry comes from an interrupt. The program may read it first, so this waits for a millisecond at most.
+  if (is_set && expires) poll(&(struct pollfd){copy, POLLIN}, 1, 1);
   close(copy);
   close(handle);
   return is_set;

@@ -6,7 +6,7 @@ test('a clock lags by what it has lost against any other, and an earlier lead ma
   for (const node of nodes) node.clock.nowNs = () => node.ms * 1e6;
   const lags = new ClockLags(nodes);
   const lagsAfter = (at: number, ms: number): number[] => {
-    nodes[at]!.ms += ms;
+    for (const node of nodes.slice(at, at + 1)) node.ms += ms;
     return nodes.map((node) => lags.lagMs(node));
   };
   expect(lagsAfter(0, 1_000)).toEqual([0, 1_000, 1_000]);

@@ -37,7 +37,7 @@ export class ClusterPool implements AsyncDisposable {
     this.#settings = settings;
   }
 
-  /** A cluster on which `use` has thrown, or has met a limit, is not used again. */
+  /** A cluster is used again only after an orderly run, and a store's never, because its adapter may remember the run. */
   async lend<Result>(
     { nodes, compactEvery = neverCompacts }: Pick<Scenario, 'nodes' | 'compactEvery'>,
     options: RealOptions & { readonly stepping: Stepping },
@@ -58,7 +58,7 @@ export class ClusterPool implements AsyncDisposable {
     const user = (pooled.user = new RealCluster(cluster, steppers, options));
     using _ = addAbortListener(this.#signal, () => user.abort());
     const result = await use(user);
-    if (user.limit !== undefined) return result;
+    if ((user.limit ?? user.crash ?? this.#node.spec.adapter) !== undefined) return result;
     await Promise.all(cluster.nodes.map((node) => cluster.kill(node).then(() => cluster.wipe(node))));
     unlessKept.move();
     this.#idle.add(pooled);

@@ -1,3 +1,4 @@
+import assert from 'node:assert';
 import { expect, test } from '@jest/globals';
 import { seededRandom } from '@raft-lab/workloads';
 import { RelayedConnection } from '../../disks/relayed-connection.ts';
@@ -26,7 +27,9 @@ function connect(loss: Loss = 'reset') {
   const write = (end: ReturnType<typeof socket> | undefined, text: string): Chunk => {
     end?.connection.onData?.(Buffer.from(text));
     held.tidy();
-    return chunks.at(-1)!;
+    const chunk = chunks.at(-1);
+    assert(chunk);
+    return chunk;
   };
   return { held, dialler, acceptors, write };
 }
@@ -102,7 +105,7 @@ test.each(['reset', 'delay'] as const)(
       const random = seededRandom(seed);
       const { held, dialler, acceptors, write } = connect(loss);
       held.tidy();
-      const ends = [dialler, acceptors[0]!].map((end) => ({ end, written: '', hasEnded: false }));
+      const ends = [dialler, ...acceptors].map((end) => ({ end, written: '', hasEnded: false }));
       const open: Chunk[] = [];
       for (let step = 0; step < 20; step++) {
         const sender = random.pick(ends);
@@ -117,7 +120,7 @@ test.each(['reset', 'delay'] as const)(
         held.tidy();
       }
       for (const [at, { written }] of ends.entries()) {
-        const { bytes, isEnded } = ends[1 - at]!.end.seen;
+        const { bytes = 'none', isEnded = false } = ends[1 - at]?.end.seen ?? {};
         expect([seed, bytes]).toEqual([seed, isEnded ? written : written.slice(0, bytes.length)]);
       }
     }

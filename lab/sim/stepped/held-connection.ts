@@ -144,7 +144,10 @@ export class HeldConnection {
       if (loss === 'delay' && !isAhead) return;
       const isLost = loss === 'reset' && next.state === 'dropped';
       const receiver = isLost ? undefined : flow === this.#forward ? this.#accept() : dialler;
-      if (receiver === undefined) return flow.cut();
+      if (receiver === undefined) {
+        flow.cut();
+        return;
+      }
       receiver.write(next.bytes);
       [next.state, this.#isUsed] = ['written', true];
       flow.segments.shift();
