@@ -61,7 +61,7 @@ test.each([
   'isolate n1 from n2',
   'let a = spare',
   'wait votes',
-  'try read x',
+  'read x within 1s',
   'send 101 writes to n1',
   'sleep 100s',
   'run n1 for 100s',

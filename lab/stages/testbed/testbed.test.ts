@@ -46,8 +46,9 @@ test.each<[keyof typeof simulators, NodeSpec['cluster'], string | undefined, Tes
   ['other guest', 'auto', 'real', { kind: 'plan', plan: exact }],
   ['sleeping starter', 'auto', 'real', { kind: 'case' }],
   ['sleeping starter', 'auto', 'virtual', { kind: 'case', isCheckpoint: true }],
-  ['reference', 'process', 'virtual', { kind: 'separate-clocks' }],
-  ['other node', 'auto', undefined, { kind: 'separate-clocks' }],
+  ['reference', 'auto', 'virtual', { kind: 'separate-clocks' }],
+  ['reference', 'process', 'real', { kind: 'separate-clocks' }],
+  ['other node', 'auto', 'real', { kind: 'separate-clocks' }],
   ['other node', 'auto', 'real', { kind: 'search' }],
   ['other node', 'auto', undefined, { kind: 'search', isOptional: true }],
 ])('%#: a %s with the cluster %s gets the clock %s', async (kind, cluster, clock, wanted) => {
