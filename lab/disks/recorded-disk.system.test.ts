@@ -19,6 +19,7 @@ import { describeAsRoot } from '../hosts/testdata/as-root.ts';
 import { eventually } from '../support/testing/eventually.ts';
 import { recordedDisk, runRecorded } from '../hosts/testdata/recorded.ts';
 import type { FileOperation } from './record/operation.ts';
+import { recorderCommand } from './recorder-command.ts';
 import { IncompleteRecord, type CallFault } from './recording.ts';
 
 const { ENOSPC, EIO } = constants.errno;
@@ -288,6 +289,9 @@ test('the program does not inherit the channel to the lab', async () => {
 
 test('a program that is already being traced gets the reason why it cannot be recorded', async () => {
   const { program: recorder, channelFolder } = disk.options;
-  const inner = [recorder, directory, '/dev/null', join(channelFolder, 'control'), '/bin/true'];
+  const inner = [
+    ...recorderCommand(recorder, { disk: [directory, '/dev/null', join(channelFolder, 'control')] }),
+    '/bin/true',
+  ];
   await expect(runRecorded(disk, inner)).rejects.toThrow(/ptrace/);
 });

@@ -52,7 +52,7 @@ export class CallRecorder {
     // Ignore responses to RPCs that were not recorded, such as an implementation's custom RPCs.
     const request = this.#calls.get(re);
     if (request === undefined) return;
-    const isRepeat = request.beat !== undefined && !differsFromLast(request.beat, response);
+    const isRepeat = request.beat !== undefined && !differsFromLast(request.beat, response, chunk);
     // Repeated rejections are kept, because they explain a stalled replication.
     if (isRepeat && response.success !== false) this.#record.beat();
     else this.#record.response(request.id, response, chunk);
@@ -72,8 +72,9 @@ export class CallRecorder {
   }
 }
 
-function differsFromLast(beat: Beat, response: RpcResponse): boolean {
-  const json = JSON.stringify(compactResponse(response));
+/** A response that arrives is no repeat of one that was lost: it may be the one that commits an entry. */
+function differsFromLast(beat: Beat, response: RpcResponse, { lost }: Chunk): boolean {
+  const json = JSON.stringify([lost, compactResponse(response)]);
   if (beat.response === json) return false;
   beat.response = json;
   return true;
