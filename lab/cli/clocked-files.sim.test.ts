@@ -18,7 +18,7 @@ test('each file is a test, and the saved failure is replayed on the same mutant'
   expect(await raftLab([...replay, '--reference'], cwd)).toMatchObject({ exitCode: 0 });
 });
 
-test('a node that runs only in real time is refused', async () => {
+test('a real node that cannot be stepped gets no pass', async () => {
   const { exitCode, stderr } = await raftLab(['test', '--cmd', 'true', '--plan', ...files], await folder());
-  expect([exitCode, stderr]).toEqual([64, expect.stringContaining('clocks separate')]);
+  expect([exitCode, stderr.includes('PASS')]).toEqual([3, false]);
 });

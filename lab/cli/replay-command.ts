@@ -145,7 +145,10 @@ function isInRun(file: string, name: string): boolean {
 async function replayScenario(file: string, options: ReplayOptions): Promise<number> {
   const scenario = await readClocked(file);
   if (scenario !== undefined) {
-    const node = await recordedNode(file, await readNodeRecord(dirname(file)), options, logLine);
+    const record = await readNodeRecord(dirname(file));
+    // What the simulator has found is replayed there.
+    const cluster = options.cluster ?? (record?.stepped === true ? undefined : 'auto');
+    const node = await recordedNode(file, record, { ...options, cluster }, logLine);
     const testbed = await clockedTestbed(node);
     using interrupt = interruptSignal('stopping');
     return (await runClockedFile({ file, scenario, testbed }, options, interrupt.signal)).exitCode;

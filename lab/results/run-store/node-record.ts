@@ -78,6 +78,8 @@ export const nodeRecordSchema = z.strictObject({
       ignoredRules: z.array(z.enum(raftRuleNames)).readonly().exactOptional(),
     })
     .optional(),
+  /** Set if a scenario with separate clocks ran on real nodes. Without it, such a scenario ran in the simulator. */
+  stepped: z.literal(true).optional(),
   env: z.record(z.string(), z.string()),
   /** The names of the environment variables whose values are not stored, because they look like secrets. */
   withheld: z.array(z.string()),

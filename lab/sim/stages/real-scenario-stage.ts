@@ -5,20 +5,19 @@ import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import { hasSnapshots } from '../../scenario/topics.ts';
 import { searchLoop } from '../../search/search-loop.ts';
-import { outcomeOf, skippedStage, type StageResult } from '../../stages/result.ts';
+import { inconclusiveStage, outcomeOf, skippedStage, type StageResult } from '../../stages/result.ts';
 import { featureSkip, interrupted, type StageContext } from '../../stages/stage.ts';
-import type { Testbed } from '../../stages/testbed/testbed.ts';
 import { countOf } from '../../support/count-of.ts';
 import { withoutFeatures } from '../../conformance/harness/outcome.ts';
 import { type CounterexampleResult, resultOfTrial } from '../counterexamples/find-counterexamples.ts';
 import { expanded, forRealNodes, usualRealTests } from '../counterexamples/real-tests.ts';
 import { scenarioTrial } from '../counterexamples/scenario-trial.ts';
 import { type CounterexampleTest, type NamedTest, scenarioOf } from '../counterexamples/tests.ts';
-import type { Simulator } from '../simulator/simulator.ts';
 import { SteppedNodes } from '../stepped/stepped-nodes.ts';
 import { conclude, runScenarioFile, type ScenarioFile } from './counterexample-stage.ts';
 import { type Explained, explained } from './report-counterexample.ts';
 import { stageName, uncontrolled } from './select-tests.ts';
+import type { SimTestbed } from './sim-testbed.ts';
 
 /** No further test starts this long after the stage's start, unless it is one of those that always run. */
 const limitsMs = { usual: 65_000, thorough: 600_000 };
@@ -27,7 +26,7 @@ const storeMsMax = 40_000;
 /** So many generated tests run even on a slow node. */
 const generatedMin = 8;
 
-type RealTestbed = Testbed<Simulator> & { readonly node: BuiltNode };
+type RealTestbed = SimTestbed & { readonly node: BuiltNode };
 
 /** @param selected the tests that the user has named. All of them run, however long that takes. */
 export async function realScenarioStage(
@@ -88,14 +87,15 @@ export async function realScenarioStage(
 }
 
 /** Runs a scenario file as it is. */
-export function realScenarioFileStage(
+export async function realScenarioFileStage(
   testbed: RealTestbed,
   context: StageContext,
   file: ScenarioFile,
 ): Promise<StageResult> {
-  return withSteppedNodes(testbed, context, file.file, (nodes) =>
+  const stage = await withSteppedNodes(testbed, context, file.file, (nodes) =>
     runScenarioFile(testbed, nodes, context, file),
   );
+  return stage.caveat === undefined ? stage : inconclusiveStage(file.file, 'node', stage.caveat);
 }
 
 async function withSteppedNodes(

@@ -136,7 +136,7 @@ async function reportCounterexample(
 const folderOf = (name: string): string => name.replaceAll('/', '-');
 
 async function store(
-  { node }: SimTestbed,
+  { node, stepped }: SimTestbed,
   context: StageContext,
   name: string,
   counterexample: Counterexample,
@@ -167,7 +167,7 @@ async function store(
   const program = node.spec.program.kind === 'course' ? node.spec.program : node.program;
   await replaceFile(
     join(folder, nodeFile),
-    `${JSON.stringify(signedRecord(nodeRecord({ ...node, program }), context.out), undefined, 2)}\n`,
+    `${JSON.stringify(signedRecord({ ...nodeRecord({ ...node, program }), ...(stepped && { stepped }) }, context.out), undefined, 2)}\n`,
   );
   await replaceFile(file, `# ${harm.seen}\n${scenario.text}`);
   const steps = numberedSteps(events);

@@ -7,6 +7,8 @@ import type { ClockedSimulator, Simulator } from '../simulator/simulator.ts';
 export interface SimTestbed extends Testbed<Simulator> {
   /** Set for a key-value service, which has no host, and runs only with separate clocks. */
   readonly service?: ClockedSimulator | Skip;
+  /** Set while its scenarios with separate clocks run on processes or containers. */
+  readonly stepped?: true;
 }
 
 export type LocalSimTestbed = LocalTestbed<Simulator>;
@@ -22,5 +24,5 @@ export function clockedSimulator({ service, virtual }: SimTestbed): ClockedSimul
 /** Returns the testbed with its built node, if its scenarios with separate clocks run on processes or containers. */
 export function steppedTestbed(testbed: SimTestbed): (SimTestbed & { readonly node: BuiltNode }) | undefined {
   const host = testbed.service === undefined ? hostFor(testbed, { kind: 'separate-clocks' }) : undefined;
-  return host !== undefined && 'node' in host ? { ...testbed, node: host.node } : undefined;
+  return host !== undefined && 'node' in host ? { ...testbed, node: host.node, stepped: true } : undefined;
 }

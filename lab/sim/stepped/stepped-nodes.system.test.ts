@@ -28,6 +28,7 @@ describeOnLinux('the recorder')('as processes', () => {
       expect([exitCode, stdout]).toEqual([1, expect.stringContaining('both lead term')]);
       const file = join(cwd, 'store/scenarios/persistence-vote-before-late-campaign/failed.scenario');
       expect(await readFile(file, 'utf8')).toContain('restart n3');
+      expect(JSON.parse(await readFile(join(file, '../node.json'), 'utf8'))).toMatchObject({ stepped: true });
       expect((await raftLab(['replay', file], cwd)).exitCode).toBe(1);
       const fixed = await runScenario(file, { reference: true, cluster: 'process', out: join(cwd, 'fixed') });
       expect(fixed.outcome).toBe('passed');
