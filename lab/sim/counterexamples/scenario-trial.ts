@@ -6,7 +6,7 @@ import { scenarioFrom } from '../../scenario/parse-scenario.ts';
 import type { Action } from '../../scenario/actions/action.ts';
 import { type Scenario, linesOf } from '../../scenario/scenario.ts';
 import { isAfter, topicOf, upToTopic, raftTopics, serviceTopics } from '../../scenario/topics.ts';
-import { listShrinker } from '../../search/shrinker.ts';
+import { listShrinker, type ShrinkerOptions } from '../../search/shrinker.ts';
 import { describeRun, describedActions } from '../clocked/describe-run.ts';
 import { impactOfHarm, isSameHarm, type Harm } from '../clocked/harm.ts';
 import type { ClockedRun } from '../clocked/run-clocked.ts';
@@ -46,14 +46,15 @@ export async function scenarioTrial(
         await nextTurn();
         return signal.aborted ? undefined : simulator.runClocked(smaller, { timeoutFactor });
       };
-      const failuresInARow = simulator.isRepeatable === false ? realFailuresInARow : 1;
+      const { lanes = 1, isRepeatable = true } = simulator;
+      const shrinking = { lanes, failuresInARow: isRepeatable ? 1 : realFailuresInARow };
       let smallest: HarmfulRun = { ...run, harm };
       const found = (): HarmOfTopic => ({ harm: smallest.harm, needs: topicOf(upToHarm(smallest)) });
       // A bug of the Raft that needs no snapshot must not move one of the service to the earlier part.
       const hasSameCause: Cause = async (other) =>
         layer !== 'service' || (await layerOf(simulator, other.scenario, other.harm)).layer === layer;
       if (!isKnown(found())) smallest = await removeTopics(smallest, rerun, hasSameCause);
-      if (!isKnown(found())) smallest = await removeLines(smallest, rerun, hasSameCause, failuresInARow);
+      if (!isKnown(found())) smallest = await removeLines(smallest, rerun, hasSameCause, shrinking);
       const isRepeat = isKnown(found());
       return {
         ...found(),
@@ -196,7 +197,7 @@ async function removeLines(
   first: HarmfulRun,
   rerun: Rerun,
   hasSameCause: Cause,
-  failuresInARow: number,
+  options: Pick<ShrinkerOptions<unknown>, 'lanes' | 'failuresInARow'>,
 ): Promise<HarmfulRun> {
   const scenario = upToHarm(first);
   let work = 0;
@@ -207,7 +208,7 @@ async function removeLines(
   };
   const shrinker = listShrinker(linesOf(scenario), stillFails, {
     isSpent: () => work >= shrinkWorkMax,
-    failuresInARow,
+    ...options,
   });
   // The last line shows the harm.
   await shrinker.removeChunks(

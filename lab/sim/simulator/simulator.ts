@@ -99,6 +99,8 @@ export interface ClockedSimulator extends Pick<
 > {
   /** False for real nodes, whose timeouts and threads differ between two runs of a scenario. */
   readonly isRepeatable?: false;
+  /** How many scenarios can run side by side. By default, one. */
+  readonly lanes?: number;
   /** Set for a key-value service: whether a file belongs to its Raft. */
   readonly isRaftCode?: (line: { readonly file: string }) => boolean;
   /** Set for a key-value service. Returns it on the lab's Raft, for the scenarios of a topic. */

@@ -21,7 +21,7 @@ const startsAloneMs = 1_000;
 const startPauseMs = { waiting: 2, serving: 250 };
 /** A node's exit is reported after its last output, which may take the supervisor this long. */
 const exitMsMax = 10_000;
-/** Converts real time into the simulator's unit of work, so that shrinking gets about 15 s. */
+/** Converts real time into the simulator's unit of work, so that the runs of one shrinking take about 15 s together. */
 const workPerMs = 20_000;
 
 export interface RealOptions {
