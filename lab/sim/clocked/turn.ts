@@ -177,7 +177,10 @@ export class Turn {
     for (const leader of 2 * (followers.length + 1) > executor.nodes.length
       ? []
       : peers.filter(({ leads }) => leads))
-      await new Turn(executor, leader, []).#until(() => !leader.leads, this.#timeoutMs);
+      await new Turn(executor, leader, []).#until(
+        () => !leader.leads,
+        Math.max(timeoutMsMax, this.#timeoutMs),
+      );
     this.#dropOthers();
   }
 
