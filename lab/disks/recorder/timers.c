@@ -53,7 +53,8 @@ static bool set_in_kernel(pid_t process, int fd, bool expires) {
   int handle = syscall(PIDFD_OPEN, process, 0), copy = syscall(PIDFD_GETFD, handle, fd, 0);
   struct itimerspec time = {.it_value.tv_nsec = expires};
   bool is_set = timerfd_settime(copy, TFD_TIMER_ABSTIME, &time, NULL) == 0;
-  // The expiry comes from an interrupt. The program may read it first, so this waits for a millisecond at most.
+  // The expiry comes from an interrupt. The program may read it first, so this waits for a millisecond at
+  // most.
   if (is_set && expires) poll(&(struct pollfd){copy, POLLIN}, 1, 1);
   close(copy);
   close(handle);
