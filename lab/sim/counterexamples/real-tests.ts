@@ -1,4 +1,4 @@
-/** The tests with separate clocks for real nodes, where each run costs about a thousand times more than in the simulator. */
+/** The tests with separate clocks for real nodes, where each run takes far longer than in the simulator. */
 import { builtInText } from '../../scenario/catalogue.ts';
 import { listNeighbours } from '../../scenario/generate/separate-clocks/list-neighbours.ts';
 import { neighbourMoves } from '../../scenario/generate/separate-clocks/neighbour-moves.ts';
@@ -7,13 +7,19 @@ import type { Scenario } from '../../scenario/scenario.ts';
 import { raftTopics, type Topic, topicOf } from '../../scenario/topics.ts';
 import { byWeight, inTurns } from './choose-neighbours.ts';
 import { realScenarios } from './handwritten.ts';
-import { type CounterexampleTest, generatedNames, type NamedTest, neighbourOf, testNamed } from './tests.ts';
+import {
+  type CounterexampleTest,
+  generatedNames,
+  type NamedTest,
+  neighbourOf,
+  testNamed,
+  thoroughEffort,
+} from './tests.ts';
 
 /** How many of each kind follow the handwritten scenarios of a topic, if there is time. */
 const generated = { neighbours: 40, episodes: 16 };
 /** These can show only a stall, which is no failure on a stepped clock. */
 const aboutProgress = ['election/first-leader', 'election/failover', 'election/split-vote'];
-const thoroughEffort = 10;
 const writesScale = 12;
 const {
   place: _place,

@@ -58,7 +58,10 @@ export const usualEpisodes: Readonly<Record<Topic, number>> = {
   'kv-snapshots': 48,
 };
 
-/** The same for the neighbours. */
+/** Rare bugs need an order of magnitude more episodes, not a few more. */
+export const thoroughEffort = 10;
+
+/** The neighbours of `verify` on course code. */
 export const usualNeighbours: Readonly<Record<Topic, number>> = {
   election: 50,
   replication: 110,

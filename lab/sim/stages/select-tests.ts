@@ -3,6 +3,7 @@ import { topics, type Topic, raftTopics } from '../../scenario/topics.ts';
 import {
   scenarioNames,
   testNamed,
+  thoroughEffort,
   type NamedTest,
   scenarioOf,
   usualEpisodes,
@@ -21,8 +22,6 @@ export const stageName = 'scenarios';
 
 export const aimedStageName = 'aimed';
 
-/** Rare bugs need an order of magnitude more episodes, not a few more. */
-const thoroughEffort = 10;
 /** A node without goroutines has no races, and the stage `search` is cheap for it. */
 const withoutRacesEffort = 1 / 4;
 

@@ -133,7 +133,7 @@ export class Calibrator {
     // A stopped clock creeps, and may reach one heartbeat. The machine's timers send some each time.
     if (problem === undefined && !((await moves()) && (await moves()) && (await moves()))) return undefined;
     return {
-      reason: `the node ${problem ?? 'kept sending messages while its clock stood still'}`,
+      reason: `the node ${problem ?? 'kept sending messages while its clock was stopped'}`,
       remedy: remedies.timers,
     };
   }

@@ -24,6 +24,9 @@ const exitMsMax = 10_000;
 /** Converts real time into the simulator's unit of work, so that the runs of one shrinking take about 15 s together. */
 const workPerMs = 20_000;
 
+/** The lab sees nothing of a real node's code. */
+export const noTrace = { events: [], steps: [], applied: [], crashes: [], deadlocks: [] };
+
 export interface RealOptions {
   readonly loss: Loss;
   readonly elections: KnownElections;
@@ -37,7 +40,7 @@ export class RealCluster implements ClockedCluster, Surroundings {
   readonly hidesState = true;
   readonly token: string;
   readonly elections: KnownElections;
-  readonly trace = { events: [], steps: [], applied: [], crashes: [], deadlocks: [] };
+  readonly trace = noTrace;
   readonly network: StreamNetwork;
   crash: Crash | undefined;
   limit: ExceededLimit | undefined;
@@ -217,7 +220,7 @@ export class RealCluster implements ClockedCluster, Surroundings {
     if (stuck !== undefined)
       this.#giveUp(
         stuck,
-        `${stuck.id} kept a CPU busy for ${busyMsMax / 1_000} s while its clock stood still`,
+        `${stuck.id} kept a CPU busy for ${busyMsMax / 1_000} s while its clock was stopped`,
       );
     // The HTTP client reads a response, and an adapter may send its next request.
     await nextTurn();

@@ -52,7 +52,7 @@ describeOnLinux('the recorder')('as processes', () => {
       ['verify', '--cmd', cmd, '--only', 'election/own-vote'],
       await folder(),
     );
-    expect([exitCode, stdout]).toEqual([3, expect.stringContaining('stood still')]);
+    expect([exitCode, stdout]).toEqual([3, expect.stringContaining('was stopped')]);
   });
 });
 

@@ -16,7 +16,7 @@ import { type ClockedOptions, type ClockedRun, runClocked } from '../clocked/run
 import type { ClockedSimulator } from '../simulator/simulator.ts';
 import { type Calibration, Calibrator } from './calibrate.ts';
 import { ClusterPool } from './cluster-pool.ts';
-import type { RealOptions } from './real-cluster.ts';
+import { noTrace, type RealOptions } from './real-cluster.ts';
 
 /** A stall is no failure here, so a run waits only for what a healthy cluster needs. */
 const timeoutFactor = 0.3;
@@ -119,7 +119,6 @@ export class SteppedNodes implements ClockedSimulator, AsyncDisposable {
       );
     } catch (error) {
       if (!(error instanceof RecorderLimit)) throw error;
-      const trace = { events: [], steps: [], applied: [], crashes: [], deadlocks: [] };
       const empty = {
         performed: [],
         calls: [],
@@ -128,7 +127,7 @@ export class SteppedNodes implements ClockedSimulator, AsyncDisposable {
         work: 0,
         logs: () => new Map(),
       };
-      return { ...empty, scenario, trace, miss: undefined, unsupported: error.skip };
+      return { ...empty, scenario, trace: noTrace, miss: undefined, unsupported: error.skip };
     }
   }
 
