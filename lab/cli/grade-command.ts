@@ -97,7 +97,7 @@ export function defineGrade(command: Command, finish: (exitCode: number) => void
     )
     .option(
       '--rubric <file>',
-      'the rubric file, or kvraft or kvraft1 for the key-value lab (default: a built-in rubric)',
+      'the rubric file, minimal for a node without optional features, or kvraft or kvraft1 for the key-value lab (default: a built-in rubric)',
     )
     .option('--out <directory>', 'output folder; reuse it to resume grading', 'grades')
     .addOption(overridesOption())

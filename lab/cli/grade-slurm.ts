@@ -4,7 +4,7 @@ import { parseArgsStringToArgv } from 'string-argv';
 import { usage } from '../support/lab-error.ts';
 import { shellWord } from '../support/shell-word.ts';
 import type { RubricChoice } from '../teach/grade/rubric/chosen-rubric.ts';
-import { serviceRubrics } from '../teach/grade/rubric/read-rubric.ts';
+import { builtInRubrics } from '../teach/grade/rubric/read-rubric.ts';
 import type { SlurmOptions } from '../teach/grade/slurm/grade-with-slurm.ts';
 import type { GradingCluster } from '../teach/grade/work/task.ts';
 import { sandboxFlags, type SandboxOptions } from './sandbox-options.ts';
@@ -41,7 +41,7 @@ export function slurmJobs(
   const lab = [process.execPath, ...process.execArgv, process.argv[1] ?? ''];
   const absolute = (path?: string): string | undefined => (path === undefined ? undefined : resolve(path));
   const shared = {
-    rubric: serviceRubrics.has(rubric ?? '') ? rubric : absolute(rubric),
+    rubric: builtInRubrics.includes(rubric ?? '') ? rubric : absolute(rubric),
     step,
     waive,
     part,

@@ -53,7 +53,7 @@ export function addVerifyOptions(command: Command): Command {
     )
     .option(
       '--rubric <file>',
-      'the tests of this rubric, or of "default"; resumes after the items that have passed',
+      'the tests of this rubric, or of "default" or "minimal"; resumes after the items that have passed',
     )
     .option('--from-start', 'with --rubric: start over', false)
     .option('--step <ids>', 'the checkpoints of these steps of the tutorial, such as 2.3, or 2 for a lab')

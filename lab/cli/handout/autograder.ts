@@ -18,7 +18,7 @@ import { languages, requiredVersions, requireLanguage } from './starter.ts';
 import { fillTemplate } from './template.ts';
 import { zipArchive, type ZipEntry } from './zip.ts';
 import { labRaftFiles } from '../../teach/raftgo/lab-raft.ts';
-import { serviceRubrics } from '../../teach/grade/rubric/read-rubric.ts';
+import { builtInRubrics } from '../../teach/grade/rubric/read-rubric.ts';
 
 export interface AutograderOptions extends RubricChoice {
   /** The toolchains to install, separated by commas. */
@@ -53,7 +53,13 @@ export async function packAutograder(options: AutograderOptions): Promise<Buffer
   if (skeleton !== undefined) await checkSkeleton(skeleton, service);
   const toolchains = toolchainsFor(options, (skeleton ?? service) !== undefined);
   const inputs = [
-    ...(rubric === undefined ? [] : [await packRubric(serviceRubrics.get(rubric) ?? rubric)]),
+    ...(rubric === undefined
+      ? []
+      : [
+          builtInRubrics.includes(rubric)
+            ? { flags: flag('--rubric', rubric), entries: [] }
+            : await packRubric(rubric),
+        ]),
     ...(skeleton === undefined ? [] : [await packSkeleton(skeleton, service)]),
   ];
   const flags = [

@@ -27,7 +27,7 @@ export function containerExec(engine: Docker, containerOf: () => Docker.Containe
 }
 
 /** Runs a command in a container, without a time limit. */
-export async function execute(
+async function execute(
   engine: Docker,
   container: Docker.Container,
   argv: readonly string[],

@@ -3,15 +3,17 @@
  * machine, the shell runs in a privileged helper container, which enters the engine's mount namespace.
  */
 import { existsSync } from 'node:fs';
+import { PassThrough } from 'node:stream';
 import type Docker from 'dockerode';
 import type { HostConfig } from 'dockerode';
 import { localShell, type RootShell } from '../../disks/loop-disk.ts';
 import { isRoot } from '../../os/sandbox-user.ts';
 import { hasLinuxFacilities } from '../../support/linux-facilities.ts';
-import { execute } from './container-exec.ts';
+import { messageOf } from '../../support/lab-error.ts';
 import { runLabel, tolerate } from './engine.ts';
 import { prepareBaseImage, requireWorkspace } from './images/base-image.ts';
 import { prepareRouterImage } from './images/router-image.ts';
+import { shellSession } from './shell-session.ts';
 
 /** The helper container exits after this time, in case it is never removed. */
 const helperTimeoutSeconds = 86_400;
@@ -25,13 +27,13 @@ const privileges: HostConfig = {
 };
 
 /**
- * Runs a script in the container engine's mount namespace. `$0` is the PID of the helper container's first
+ * Starts a shell in the container engine's mount namespace. `$0` is the PID of the helper container's first
  * process. Its parent process is part of the engine, and so has that namespace. PID 1 is not used instead,
  * because access to its namespace may be denied.
  */
 const enterScript = `
 while read -r key value; do [ "$key" != PPid: ] || engine=$value; done <"/proc/$0/status"
-exec nsenter -t "$engine" -m -- /bin/sh -c "$@"`;
+exec nsenter -t "$engine" -m -- /bin/sh`;
 
 /**
  * Returns a root shell that can access the volumes: a local shell if possible, otherwise a helper container.
@@ -51,11 +53,20 @@ export async function openEngineShell(
 export async function containerShell(engine: Docker, labels: Record<string, string>): Promise<RootShell> {
   const container = await startHelper(engine, labels);
   const { State: state } = await container.inspect();
-  return async (script, ...parameters) => {
-    const argv = ['/bin/sh', '-c', enterScript, String(state.Pid), script, 'sh', ...parameters];
-    const { code, stderr } = await execute(engine, container, argv);
-    if (code !== 0) throw new Error(`exit code ${code}\n${stderr}`);
-  };
+  const Cmd = ['/bin/sh', '-c', enterScript, String(state.Pid)];
+  const execution = await container.exec({ Cmd, AttachStdin: true, AttachStdout: true, AttachStderr: true });
+  const stream = await execution.start({ hijack: true, stdin: true });
+  const [output, errors] = [new PassThrough(), new PassThrough({ encoding: 'utf8' })];
+  engine.modem.demuxStream(stream, output, errors);
+  // The shell ends with the helper container, and so with the run.
+  stream.on('error', () => undefined).on('end', () => stream.destroy());
+  stream.on('close', () => output.end());
+  const shell = shellSession(stream, output);
+  await shell('true').catch((error: unknown) => {
+    throw new Error(String(errors.read() ?? messageOf(error)));
+  });
+  errors.resume();
+  return shell;
 }
 
 /** Starts the helper container, or returns it if it is already running. */

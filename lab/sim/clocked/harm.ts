@@ -4,6 +4,7 @@ import {
   divergence,
   growingState,
   lostWrite,
+  staleRead,
   stuck,
   twoLeaders,
   type Impact,
@@ -18,6 +19,7 @@ export const impactOfHarm = {
   'two-leaders': twoLeaders,
   'different-commands': divergence,
   'lost-write': lostWrite,
+  'stale-read': staleRead,
   'not-linearizable': wrongResult,
   crash: crashed,
   'no-progress': stuck,
@@ -78,11 +80,13 @@ interface Read {
   readonly value: unknown;
   /** Of the writes that had been acknowledged or read when the read was sent, the one that was sent last. */
   readonly latest: RecordedWrite | undefined;
+  /** Whether the node had caught up with a leader. Otherwise, a write that the read misses may still be in the log. */
+  readonly isSettled: boolean;
 }
 
 /** @param writes all writes of the read's key */
 export function harmOfRead(
-  { node, value, latest }: Read,
+  { node, value, latest, isSettled }: Read,
   writes: readonly RecordedWrite[],
 ): Harm | undefined {
   const sources = writes.filter(
@@ -91,16 +95,28 @@ export function harmOfRead(
   const write = sources[0] ?? latest;
   if (write === undefined || sources.some(({ outcome }) => outcome !== 'rejected')) return undefined;
   const isLost = write === latest;
+  const witness = { node, key: write.key };
+  if (isLost && !isSettled) {
+    const known =
+      write.outcome === 'acknowledged'
+        ? `${write.node.id} has acknowledged`
+        : `A read at ${write.seenAt} has found`;
+    return {
+      kind: 'stale-read',
+      seen: `${known} the write of ${write.key}, but a later read at ${node} misses it.`,
+      witness,
+    };
+  }
   if (isLost && write.outcome !== 'acknowledged')
     return {
       kind: 'different-commands',
       seen: `A read at ${write.seenAt} has found the write of ${write.key}, but a later read at ${node} misses it.`,
-      witness: { node, key: write.key },
+      witness,
     };
   return {
     kind: isLost ? 'lost-write' : 'different-commands',
     seen: `${write.node.id} has ${write.outcome} the write of ${write.key}, but a later read ${isLost ? 'misses' : 'finds'} it.`,
-    witness: { node, key: write.key },
+    witness,
   };
 }
 

@@ -54,7 +54,14 @@ export async function performOperation(
     const unserved = targets().filter((node) => !served.has(node));
     for (const node of ms % retryMs === 0 ? unserved : [])
       if (f === 'write') writes.push(await executor.write(node, operation));
-      else await read(executor, node, key, (hasSucceeded) => hasSucceeded && served.add(node));
+      else
+        await read(
+          executor,
+          node,
+          key,
+          (hasSucceeded) => hasSucceeded && served.add(node),
+          !executor.isolated.has(node),
+        );
     return served.size > 0 && unserved.length === 0;
   };
   // A follower may refuse every request.
@@ -118,7 +125,7 @@ export async function sendReads(
   const { key = executor.writes.findLast(({ outcome }) => outcome === 'acknowledged')?.key } = action;
   if (key === undefined) return false;
   await outlastLeases(executor);
-  for (let sent = 0; sent < action.count; sent++) await read(executor, node, key, () => undefined);
+  for (let sent = 0; sent < action.count; sent++) await read(executor, node, key, () => undefined, false);
   return true;
 }
 
@@ -135,13 +142,15 @@ function read(
   node: ClockedNode,
   key: string,
   onEnd: (hasSucceeded: boolean) => void,
+  isSettled = true,
 ): Promise<void> {
   const known = executor
     .writesOf(key)
     .filter(({ outcome, seenAt }) => outcome === 'acknowledged' || seenAt !== undefined);
   return node.read(key, (result) => {
     const writes = executor.writesOf(key);
-    const harm = result && harmOfRead({ node: node.id, value: result.value, latest: known.at(-1) }, writes);
+    const harm =
+      result && harmOfRead({ node: node.id, value: result.value, latest: known.at(-1), isSettled }, writes);
     if (harm !== undefined) executor.end({ harm });
     const [source, ...others] = writes.filter(({ value }) => value === result?.value);
     if (source !== undefined && others.length === 0) source.seenAt ??= node.id;

@@ -89,18 +89,21 @@ async function runsOf(
   return runs;
 }
 
-/** Returns the result of a test by itself, whatever others have shown. */
+/** @param isKnown says whether another test has shown the same bug. Such harm is not shrunk. */
 export async function resultOfTrial(
   test: CounterexampleTest,
   trial: Trial,
-  shrinks = true,
+  {
+    shrinks = true,
+    isKnown,
+  }: { readonly shrinks?: boolean; readonly isKnown?: (found: HarmOfTopic) => boolean } = {},
 ): Promise<CounterexampleResult> {
   const { harm } = trial;
   // A variation has no state that it must reach.
   if (harm === undefined)
     return resultWithoutHarm(test.name, isVariation(test) ? { ...trial, miss: undefined } : trial);
-  const shrunk = await trial.shrink(harm, () => !shrinks);
-  return resultOfHarm(test.name, { ...(await shrunk.explain()), isRepeat: false });
+  const shrunk = await trial.shrink(harm, (found) => !shrinks || isKnown?.(found) === true);
+  return resultOfHarm(test.name, { ...(await shrunk.explain()), isRepeat: isKnown?.(shrunk) === true });
 }
 
 /** @param found the harm that earlier tests have shown. A new counterexample is added. */

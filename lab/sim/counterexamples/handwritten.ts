@@ -1,5 +1,5 @@
 /** The files of `lab/scenario/catalogue/` that the stage `scenarios` runs. Journals store their names, so never remove one. */
-import type { RaftRuleName } from '../../check/rules/rules.ts';
+import { raftRules, type RaftRuleName } from '../../check/rules/rules.ts';
 import { builtInText } from '../../scenario/catalogue.ts';
 import { raftTopics, topics, type Topic } from '../../scenario/topics.ts';
 
@@ -200,14 +200,14 @@ const rulesOfServers: Partial<typeof rulesByName> = {
     'overtaken-candidate': ['votes-for-newer-logs'],
     'figure-8-in-batches': ['commits-own-term'],
     'surviving-entry': ['no-means-never'],
-    'read-at-deposed-leader': [],
-    'read-at-minority': [],
-    'read-after-late-response': [],
-    'read-at-new-leader': [],
-    'read-at-follower': [],
+    'read-at-deposed-leader': ['reads-need-round'],
+    'read-at-minority': ['reads-need-round'],
+    'read-after-late-response': ['reads-need-round'],
+    'read-at-new-leader': ['reads-need-own-term'],
+    'read-at-follower': ['reads-wait-for-applying'],
   },
   persistence: {
-    'read-after-restart': [],
+    'read-after-restart': ['reads-wait-for-applying'],
     'vote-before-flush': ['durable-before-said'],
     'acknowledgement-before-flush': ['durable-before-said'],
     'commit-before-flush': ['durable-before-said'],
@@ -248,6 +248,10 @@ export const realScenarios: readonly HandwrittenScenario[] = raftTopics.flatMap(
     ...handwrittenScenarios,
     ...scenariosIn(rulesOfFollowUps),
   ].filter((each) => each.topic === topic),
+);
+
+export const readScenarios: readonly HandwrittenScenario[] = realScenarios.filter(({ rules }) =>
+  rules.some((rule) => raftRules[rule].part === 'reads'),
 );
 
 /** Returns what every correct Raft does in the scenario, which is the first comment of its file. */

@@ -97,6 +97,7 @@ const finders: Readonly<Record<Harm['kind'], Finder>> = {
     return event === undefined ? lastOutput(life, ({ kind }) => kind === 'apply') : { event };
   },
   'lost-write': replyToRead,
+  'stale-read': replyToRead,
   'not-linearizable': (life) => lastOutput(life, ({ kind }) => kind === 'reply'),
   'needless-maybe': (life) => lastOutput(life, ({ kind }) => kind === 'reply'),
   'too-large': (life) => ({ event: life.findLast(({ input }) => 'peer' in input) }),

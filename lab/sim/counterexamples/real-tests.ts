@@ -6,7 +6,7 @@ import { scenarioFrom } from '../../scenario/parse-scenario.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import { raftTopics, type Topic, topicOf } from '../../scenario/topics.ts';
 import { byWeight, inTurns } from './choose-neighbours.ts';
-import { realScenarios } from './handwritten.ts';
+import { readScenarios, realScenarios } from './handwritten.ts';
 import {
   type CounterexampleTest,
   generatedNames,
@@ -14,12 +14,14 @@ import {
   neighbourOf,
   testNamed,
   thoroughEffort,
+  topicIn,
 } from './tests.ts';
 
 /** How many of each kind follow the handwritten scenarios of a topic, if there is time. */
 const generated = { neighbours: 40, episodes: 16 };
 /** These can show only a stall, which is no failure on a stepped clock. */
 const aboutProgress = ['election/first-leader', 'election/failover', 'election/split-vote'];
+const aboutSafety = realScenarios.filter(({ name }) => !aboutProgress.includes(name));
 const writesScale = 12;
 const {
   place: _place,
@@ -38,17 +40,28 @@ export function usualRealTests(isThorough: boolean): CounterexampleTest[] {
       expanded(testNamed(name)),
     ),
   ]);
-  const byTopic = Map.groupBy(
-    realScenarios.filter(({ name }) => !aboutProgress.includes(name)),
-    ({ topic }) => topic,
-  ).values();
+  const byTopic = Map.groupBy(aboutSafety, ({ topic }) => topic).values();
   const handwritten = inTurns(byTopic).map((each): CounterexampleTest => ({ kind: 'handwritten', ...each }));
   return [...handwritten, ...inTurns(variations)];
+}
+
+/**
+ * Returns what real nodes run for a part of a rubric: only handwritten scenarios. With the nodes' random timeouts, a
+ * generated one shows its harm by chance, and a grade would differ between runs.
+ * @param simulated what the simulator runs for that part
+ */
+export function gradedRealNames(simulated: readonly string[], hasReads: boolean): string[] {
+  const topics = new Set(simulated.map(topicIn));
+  return aboutSafety
+    .filter((each) => (readScenarios.includes(each) ? hasReads : topics.has(each.topic)))
+    .map(({ name }) => name);
 }
 
 /** Returns the runs that a name stands for on real nodes. */
 export function expanded(test: NamedTest | undefined): CounterexampleTest[] {
   if (test === undefined || test.kind === 'search') return [];
+  const handwritten = realScenarios.find(({ name }) => name === test.name);
+  if (handwritten !== undefined) return [{ kind: 'handwritten', ...handwritten }];
   return test.kind === 'neighbours' ? neighboursIn(test.topic, test.count) : [test];
 }
 

@@ -53,6 +53,7 @@ export async function scenarioTrial(
       // A bug of the Raft that needs no snapshot must not move one of the service to the earlier part.
       const hasSameCause: Cause = async (other) =>
         layer !== 'service' || (await layerOf(simulator, other.scenario, other.harm)).layer === layer;
+      if (harm.kind === 'stale-read') smallest = await removeReads(smallest, rerun);
       if (!isKnown(found())) smallest = await removeTopics(smallest, rerun, hasSameCause);
       if (!isKnown(found())) smallest = await removeLines(smallest, rerun, hasSameCause, shrinking);
       const isRepeat = isKnown(found());
@@ -163,6 +164,16 @@ type Rerun = (scenario: Scenario, timeoutFactor: number) => Promise<ClockedRun |
 
 /** Says whether another run's harm may stand for the first one's. */
 type Cause = (run: HarmfulRun) => Promise<boolean>;
+
+/** A read also misses a write that is lost for good. The same run without its reads then shows that at its end. */
+async function removeReads(first: HarmfulRun, rerun: Rerun): Promise<HarmfulRun> {
+  const scenario = upToHarm(first);
+  const others = scenario.actions.filter((action) => !('f' in action && action.f === 'read'));
+  const run = await rerun(scenarioFrom(scenario, [...others.map(({ text }) => text), 'heal', 'converge']), 1);
+  return run?.harm !== undefined && impactOfHarm[run.harm.kind].severity === 'data'
+    ? { ...run, harm: run.harm }
+    : first;
+}
 
 /** A run needs a topic only if nothing as bad happens without it. The bug may show in another way then, or later. */
 async function removeTopics(first: HarmfulRun, rerun: Rerun, hasSameCause: Cause): Promise<HarmfulRun> {

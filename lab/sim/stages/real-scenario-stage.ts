@@ -1,10 +1,10 @@
-/** The stage `scenarios` on processes or containers. It ends at the first harm, because each run takes real time. */
+/** The stage `scenarios` on processes or containers. Each run takes real time, so it usually ends at the first harm. */
 import { join } from 'node:path';
 import { adapterFor } from '../../adapters/load-adapter.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import { hasSnapshots } from '../../scenario/topics.ts';
-import { searchLoop } from '../../search/search-loop.ts';
+import { searchLoop, type LoopOptions } from '../../search/search-loop.ts';
 import { inconclusiveStage, outcomeOf, skippedStage, type StageResult } from '../../stages/result.ts';
 import { featureSkip, interrupted, type StageContext } from '../../stages/stage.ts';
 import { countOf } from '../../support/count-of.ts';
@@ -14,10 +14,17 @@ import { expanded, forRealNodes, usualRealTests } from '../counterexamples/real-
 import { scenarioTrial } from '../counterexamples/scenario-trial.ts';
 import { type CounterexampleTest, type NamedTest, scenarioOf } from '../counterexamples/tests.ts';
 import { SteppedNodes } from '../stepped/stepped-nodes.ts';
-import { conclude, runScenarioFile, type ScenarioFile } from './counterexample-stage.ts';
+import {
+  conclude,
+  type CounterexampleEvidence,
+  runScenarioFile,
+  type ScenarioFile,
+} from './counterexample-stage.ts';
 import { type Explained, explained } from './report-counterexample.ts';
 import { stageName, uncontrolled } from './select-tests.ts';
 import type { SimTestbed } from './sim-testbed.ts';
+import type { Skip } from '../../support/check-outcome.ts';
+import { byArea, KnownBugs } from '../counterexamples/known-bugs.ts';
 
 /** No further test starts this long after the stage's start, unless it is one of those that always run. */
 const limitsMs = { usual: 65_000, thorough: 600_000 };
@@ -28,62 +35,88 @@ const generatedMin = 8;
 
 type RealTestbed = SimTestbed & { readonly node: BuiltNode };
 
+/** Without control of the nodes, the evidence says why. */
+export type RealEvidence = CounterexampleEvidence | Skip;
+
 /** @param selected the tests that the user has named. All of them run, however long that takes. */
 export async function realScenarioStage(
   testbed: RealTestbed,
   outer: StageContext,
   selected?: readonly NamedTest[],
-): Promise<StageResult> {
+): Promise<StageResult<RealEvidence>> {
   const { isThorough = false } = outer;
   const isBounded = testbed.node.spec.adapter !== undefined && selected === undefined && !isThorough;
   const signal = isBounded ? AbortSignal.any([outer.signal, AbortSignal.timeout(storeMsMax)]) : outer.signal;
   const endMs = performance.now() + limitsMs[isThorough ? 'thorough' : 'usual'];
   const context = { ...outer, signal, out: join(outer.out, stageName) };
   context.onProgress?.('calibrating');
-  return withSteppedNodes(testbed, context, stageName, async (nodes) => {
-    const wanted = selected?.flatMap(expanded) ?? usualRealTests(isThorough);
-    const tests = wanted.filter((test) => suits(nodes, test));
-    const handwritten = tests.filter(({ kind }) => kind === 'handwritten').length;
-    const runsMin = selected === undefined ? handwritten + generatedMin : tests.length;
-    const trials = searchLoop(
-      tests,
-      async (test, { cancelled }) => {
-        const scenario = forRealNodes(scenarioOf(test));
-        return { test, trial: await scenarioTrial(nodes, scenario, AbortSignal.any([signal, cancelled])) };
-      },
-      { lanes: nodes.lanes, signal, ms: endMs - performance.now(), runsMin },
-    );
-    const results: Explained<CounterexampleResult>[] = [];
-    for await (const { test, trial } of trials) {
-      if (signal.aborted && trial.harm === undefined) break;
-      context.onProgress?.(
-        trial.harm === undefined
-          ? `${results.length + 1} of ${countOf(tests.length, 'test')}`
-          : `shrinking ${test.name}`,
-      );
-      results.push(
-        await explained(testbed, context, await resultOfTrial(test, trial, context.shrinks !== false)),
-      );
-      if (trial.harm !== undefined) break;
-    }
-    const stage = conclude(results);
-    if (outcomeOf(stage) === 'failed') return stage;
-    if (outer.signal.aborted) throw interrupted('while looking for counterexamples');
-    if (outcomeOf(stage) === 'inconclusive' || results.length === 0)
-      return uncontrolled(stageName, {
-        reason:
-          results.length === 0
-            ? 'no scenario had the time to run'
-            : 'most scenarios did not reach their state',
-        remedy: 'Some correct designs cannot get into every state.',
-      });
-    const lacksSnapshots =
-      !nodes.features.includes('snapshot') && wanted.some(({ topic }) => hasSnapshots(topic));
-    const skipped = lacksSnapshots
-      ? skippedStage('snapshots', 'feature', featureSkip(testbed.node, withoutFeatures(['snapshot']))).checks
-      : [];
-    return { ...stage, checks: [...stage.checks, ...skipped] };
+  const opened = await openNodes(testbed, context);
+  if ('reason' in opened) return uncontrolled(stageName, opened);
+  await using nodes = opened;
+  const wanted = selected?.flatMap(expanded) ?? usualRealTests(isThorough);
+  const tests = wanted.filter((test) => suits(nodes, test));
+  const handwritten = tests.filter(({ kind }) => kind === 'handwritten').length;
+  const results = await runTests(testbed, context, nodes, tests, {
+    ...(selected === undefined && { ms: endMs - performance.now(), runsMin: handwritten + generatedMin }),
+    findsEachBug: selected !== undefined && outer.stopsAtFailure === false,
   });
+  const stage = { ...conclude(results), evidence: { features: nodes.features, results } };
+  if (outcomeOf(stage) === 'failed') return stage;
+  if (outer.signal.aborted) throw interrupted('while looking for counterexamples');
+  if (outcomeOf(stage) === 'inconclusive' || results.length === 0)
+    return uncontrolled(stageName, {
+      reason:
+        results.length === 0 ? 'no scenario had the time to run' : 'most scenarios did not reach their state',
+      remedy: 'Some correct designs cannot get into every state.',
+    });
+  const lacksSnapshots =
+    !nodes.features.includes('snapshot') && wanted.some(({ topic }) => hasSnapshots(topic));
+  const skipped = lacksSnapshots
+    ? skippedStage('snapshots', 'feature', featureSkip(testbed.node, withoutFeatures(['snapshot']))).checks
+    : [];
+  return { ...stage, checks: [...stage.checks, ...skipped] };
+}
+
+interface Budget extends Pick<LoopOptions<unknown>, 'ms' | 'runsMin'> {
+  /** Goes on after a harm, with the tests that could show another bug. */
+  readonly findsEachBug: boolean;
+}
+
+async function runTests(
+  testbed: RealTestbed,
+  context: StageContext,
+  nodes: SteppedNodes,
+  tests: readonly CounterexampleTest[],
+  { findsEachBug, ...budget }: Budget,
+): Promise<Explained<CounterexampleResult>[]> {
+  const { signal } = context;
+  const bugs = new KnownBugs();
+  const trials = searchLoop(
+    (findsEachBug ? byArea(tests) : tests).values().filter((test) => !bugs.settles(test)),
+    async (test, { cancelled }) => {
+      const scenario = forRealNodes(scenarioOf(test));
+      return { test, trial: await scenarioTrial(nodes, scenario, AbortSignal.any([signal, cancelled])) };
+    },
+    { lanes: nodes.lanes, signal, ...budget },
+  );
+  const results: Explained<CounterexampleResult>[] = [];
+  for await (const { test, trial } of trials) {
+    if (signal.aborted && trial.harm === undefined) break;
+    context.onProgress?.(
+      trial.harm === undefined
+        ? `${results.length + 1} of ${countOf(tests.length, 'test')}`
+        : `shrinking ${test.name}`,
+    );
+    const result = await resultOfTrial(test, trial, {
+      shrinks: context.shrinks !== false,
+      isKnown: (found) => bugs.explains(test, found),
+    });
+    results.push(await explained(testbed, context, result));
+    if (result.outcome !== 'failed') continue;
+    if (!findsEachBug) break;
+    if (!result.counterexample.isRepeat) bugs.add(result.counterexample);
+  }
+  return results;
 }
 
 /** Runs a scenario file as it is. */
@@ -92,28 +125,20 @@ export async function realScenarioFileStage(
   context: StageContext,
   file: ScenarioFile,
 ): Promise<StageResult> {
-  const stage = await withSteppedNodes(testbed, context, file.file, (nodes) =>
-    runScenarioFile(testbed, nodes, context, file),
-  );
-  return stage.caveat === undefined ? stage : inconclusiveStage(file.file, 'node', stage.caveat);
+  const opened = await openNodes(testbed, context);
+  if ('reason' in opened) return inconclusiveStage(file.file, 'node', uncontrolled(file.file, opened).caveat);
+  await using nodes = opened;
+  return await runScenarioFile(testbed, nodes, context, file);
 }
 
-async function withSteppedNodes(
-  { node }: RealTestbed,
-  context: StageContext,
-  name: string,
-  use: (nodes: SteppedNodes) => Promise<StageResult>,
-): Promise<StageResult> {
+async function openNodes({ node }: RealTestbed, context: StageContext): Promise<SteppedNodes | Skip> {
   const { adapter } = node.spec;
   if (adapter !== undefined && (await adapterFor(adapter)).localReads !== undefined)
-    return uncontrolled(name, {
+    return {
       reason: 'the adapter allows stale reads, so no single read shows a loss',
       remedy: 'Use linearizable reads, and remove "localReads".',
-    });
-  const opened = await SteppedNodes.open(node, context);
-  if ('reason' in opened) return uncontrolled(name, opened);
-  await using nodes = opened;
-  return await use(nodes);
+    };
+  return SteppedNodes.open(node, context);
 }
 
 function suits({ features, fixedSize, survivesRestarts }: SteppedNodes, test: CounterexampleTest): boolean {

@@ -42,6 +42,7 @@ const guarantees: Readonly<Record<Harm['kind'], string>> = {
   'two-leaders': 'A term has at most one leader.',
   'different-commands': 'All nodes apply the same commands in the same order.',
   'lost-write': 'An acknowledged write is never lost.',
+  'stale-read': 'A read returns the latest write that was acknowledged before it began.',
   'not-linearizable': 'Each operation takes effect once, at one moment between its call and its return.',
   'too-large':
     "As in the course, a Raft's state is at most 8 times maxraftstate, and a snapshot of one key at most 500 bytes. With maxraftstate -1, there is no snapshot.",

@@ -26,9 +26,9 @@ export const aimedStageName = 'aimed';
 const withoutRacesEffort = 1 / 4;
 
 /** The result for real nodes whose clocks or messages the lab does not control. */
-export function uncontrolled(name: string, skip: Skip): StageResult {
+export function uncontrolled(name: string, skip: Skip): StageResult<Skip> & { readonly caveat: string } {
   const caveat = `The lab could not decide the elections, because ${skip.reason}. ${skip.remedy}`;
-  return { ...skippedStage(name, 'feature', skip), caveat };
+  return { ...skippedStage(name, 'feature', skip), caveat, evidence: skip };
 }
 
 export function usualTests({

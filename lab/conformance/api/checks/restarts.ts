@@ -10,6 +10,9 @@ import type { ExaminedNodes } from '../examined-nodes.ts';
 /** The node contract gives a node this long to exit after SIGTERM. */
 const stopLimitMs = 5_000;
 
+/** What a read violates if it misses a write that a later read finds. */
+export const staleReadRule = 'reads-wait-for-applying';
+
 /**
  * The hints that are shown if an acknowledged write is missing after a restart. The key is the cause of the
  * loss, as far as the log indexes in `/status` reveal it.
@@ -76,12 +79,25 @@ async function survivesRestart(nodes: ExaminedNodes, how: 'kill' | 'stop'): Prom
       {
         hint,
         ...(hint === lostWriteHints.notPersisted && isInLog && { provenRule: 'log-remembered' }),
+        ...((await isFoundLater(nodes, key)) && { provenRule: staleReadRule }),
         summary: `after a write and a restart of all nodes, ${error.overrides.summary}`,
       },
       error.wrongData,
     );
   }
   await writeFreshKey(nodes, 'after');
+}
+
+/** Once a node has acknowledged a further write, it has applied all earlier ones. */
+async function isFoundLater(nodes: ExaminedNodes, key: string): Promise<boolean> {
+  try {
+    await writeFreshKey(nodes, 'after');
+    await nodes.expect(read(key), holds('before'));
+    return true;
+  } catch (error) {
+    if (error instanceof Mismatch || error instanceof SkipError) return false;
+    throw error;
+  }
 }
 
 async function statusOfLeader(nodes: ExaminedNodes): Promise<Exchange | undefined> {

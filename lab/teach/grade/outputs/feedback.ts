@@ -72,7 +72,7 @@ function blockedLoss(grade: PublishedGrade): Loss[] {
 function bugsOf(item: PublishedItem, grade: PublishedGrade): Fact[][] {
   const { status, says, override, replay = grade.replay } = item;
   if (status.state === 'unsupported')
-    return [known({ expected: 'The node has the features that are tested.', seen: status.why, replay })];
+    return [known({ expected: 'The node has the features that are tested.', seen: status.why })];
   if (status.state !== 'lost') return [];
   const findings = findingsOf(item);
   if (findings.length === 0)

@@ -4,6 +4,7 @@ export interface Doubt {
     | 'conformance-skipped'
     | 'bridge-failed'
     | 'not-simulated'
+    | 'not-stepped'
     | 'layer-undecided'
     | 'masked-by-earlier-part'
     | 'course-tests-pass'

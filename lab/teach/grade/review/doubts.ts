@@ -10,6 +10,7 @@ import { editedPlumbing } from './edited-plumbing.ts';
 import { layerDoubts, maskedParts } from './layer-doubts.ts';
 import { isVeryLow } from './low-grade.ts';
 import { simulationDoubts } from './simulation-doubts.ts';
+import { steppingDoubts } from './stepping-doubts.ts';
 
 interface Scored extends ItemGrade {
   readonly key: string;
@@ -23,14 +24,14 @@ interface ScoredItem extends Scored {
 /** Fewer inconclusive test cases are common in correct code. */
 const inconclusiveCasesMin = 3;
 
-/** Only course code and starters can be in doubt, because the lab runs all other nodes as they were submitted. */
 export function doubtsOf(
   rubric: Rubric,
   submission: SubmissionRecord,
   progress: SubmissionProgress,
   grade: Grade,
 ): Doubt[] {
-  if (!isCourse(submission)) return editedPlumbing(progress, grade);
+  if (!isCourse(submission))
+    return [...editedPlumbing(progress, grade), ...steppingDoubts(rubric, { submission, progress }, grade)];
   const scores = itemsOf(grade).flatMap((scored, at): Scored | [] => {
     const part = rubric.parts[at];
     if (part === undefined || scored.status.state === 'not-attempted') return [];

@@ -1,6 +1,6 @@
 /**
  * The one list of a rubric's tests, which `verify --rubric` runs and `grade` scores. It grows with the results: the
- * first test finds the node's features, and the test cases decide about fallback plans and the aimed search.
+ * first test finds the node's features, and the test cases and scenarios decide about fallback plans and the aimed search.
  */
 import { nodesElectLeader, nodesStart } from '../../../conformance/api/checks/start.ts';
 import { features } from '../../../formats/plan/features.ts';
@@ -22,6 +22,7 @@ import { gradedItems, implementedParts, isGradedByHarm, isSimulated, type Graded
 import { featuresOf, missingFeatures, runsPlans, testFor } from './item-tests.ts';
 import type { Checkpoints, ContractTest, PlanTest, RubricTest, SearchTest } from './rubric-test.ts';
 import { searchPlan } from './search-plans.ts';
+import { hasOwnMessages, hasSteppedTests, replacesFallbacks, steppedNames } from './stepped-tests.ts';
 
 /** The API checks without which no other test can run: the nodes start and elect a leader. */
 export const essentialChecks: readonly string[] = [nodesStart.name, nodesElectLeader.name];
@@ -58,6 +59,10 @@ export function listTests(rubric: Rubric, graded: Graded): RubricTest[] {
     return aim.rules.length === 0 ? tests : [...tests, { kind: 'aimed', aim }];
   }
   if (isSimulated(progress) && parts.some((part) => part.scenarios)) tests.push(scenarios);
+  if (hasOwnMessages(graded) && parts.some(hasSteppedTests)) {
+    tests.push({ kind: 'counterexamples', tests: parts.flatMap(steppedNames), isStepped: true });
+    if (finalOutcome(progress, 'counterexamples') === undefined) return tests;
+  }
   return [
     ...tests,
     ...parts.flatMap((part) => part.items.flatMap((item) => planTests(part, item, progress))),
@@ -93,6 +98,7 @@ export function planTests(part: Part, item: Item, progress: SubmissionProgress):
   const test = testFor(item, progress);
   if (test?.kind !== 'plan' || !runsPlans(part, progress) || missingFeatures(test, progress).length > 0)
     return [];
+  if (item.kind === 'rules' && replacesFallbacks(part, progress)) return [];
   return test.seeds.map((seed) => ({
     kind: 'plan',
     part: part.name,
@@ -113,7 +119,7 @@ function searchedParts(rubric: Rubric, graded: Graded): Part[] {
 }
 
 function searchTests(rubric: Rubric, part: Part, { submission, progress }: Graded): RubricTest[] {
-  if (part.search === undefined) return [];
+  if (part.search === undefined || replacesFallbacks(part, progress)) return [];
   const search = hasCheckpoints(rubric) ? part.search : fittedSearch(part.search, featuresOf(progress));
   const { seeds, clusterRuns, ...shape } = search;
   const cases = progress.get('rules')?.outcome;

@@ -47,8 +47,8 @@ export interface PlanTest {
 export type StageTest =
   | ContractTest
   | RulesTest
-  /** The stage `scenarios`. */
-  | { readonly kind: 'counterexamples'; readonly tests: readonly string[] }
+  /** The stage `scenarios`, in the simulator unless the lab steps the clocks of real nodes. */
+  | { readonly kind: 'counterexamples'; readonly tests: readonly string[]; readonly isStepped?: true }
   /** Looks for the harm of the rules whose violation the test cases have proven. */
   | { readonly kind: 'aimed'; readonly aim: Aim }
   | SearchTest

@@ -4,7 +4,8 @@ import { catalogue } from '../../../conformance/api/catalogue.ts';
 import { aimedStage } from '../../../sim/stages/aimed-stage.ts';
 import { counterexampleStage } from '../../../sim/stages/counterexample-stage.ts';
 import { testsNamed } from '../../../sim/stages/select-tests.ts';
-import type { SimTestbed } from '../../../sim/stages/sim-testbed.ts';
+import { realScenarioStage } from '../../../sim/stages/real-scenario-stage.ts';
+import { steppedTestbed, type SimTestbed } from '../../../sim/stages/sim-testbed.ts';
 import type { StageResult } from '../../../stages/result.ts';
 import type { Search } from '../../../stages/search/search.ts';
 import type { SelectedPlan } from '../../../stages/selection/selected-plan.ts';
@@ -57,7 +58,10 @@ export async function runTest(
     });
   switch (test.kind) {
     case 'counterexamples': {
-      const stage = await counterexampleStage(testbed, context, testsNamed(test.tests));
+      const [tests, real] = [testsNamed(test.tests), test.isStepped && steppedTestbed(testbed)];
+      const stage = await (real
+        ? realScenarioStage(real, context, tests)
+        : counterexampleStage(testbed, context, tests));
       return { stage, outcome: counterexampleOutcome(stage, testbed, context) };
     }
     case 'aimed': {

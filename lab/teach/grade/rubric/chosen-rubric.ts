@@ -1,7 +1,7 @@
 /** Derives the rubric of a class from the options of `grade`. */
 import { readSkeleton, type Skeleton } from '../../raftgo/go-test/skeleton.ts';
 import { usage } from '../../../support/lab-error.ts';
-import { courseRubric, defaultRubric, readRubric, serviceRubrics } from './read-rubric.ts';
+import { courseRubric, defaultRubric, rubricNamed } from './read-rubric.ts';
 import { withParts, type Part, type Rubric } from './rubric.ts';
 import { stepsRubric } from './steps-rubric.ts';
 import { serviceFolders, topicsOfParts } from '../../raftgo/service-folder.ts';
@@ -28,8 +28,8 @@ export async function chosenRubric(
       `--waive ${choice.waive} needs --step, because only the tutorial's steps require recommendations.`,
     );
   const isForCourse = (choice.skeleton ?? letterOf(choice.part?.split(',')[0] ?? '')) !== undefined;
-  const file = choice.rubric ?? serviceRubricFor(choice.part) ?? (isForCourse ? courseRubric : defaultRubric);
-  const read = await readRubric(serviceRubrics.get(file) ?? file, onNotice);
+  const name = choice.rubric ?? serviceRubricFor(choice.part) ?? 'default';
+  const read = await rubricNamed(name, isForCourse ? courseRubric : defaultRubric, onNotice);
   if (read.service !== undefined && choice.clock === 'real')
     throw usage(
       "The scenarios of the key-value lab need virtual time. Omit --clock. With --skeleton, the course's tests run in real time.",

@@ -11,7 +11,7 @@ import { readSelectedPlan } from '../../stages/judged-plan.ts';
 import { FileError } from '../../../support/file-error.ts';
 import { readText } from '../../../support/read-text.ts';
 import { casesOfItem } from './cases-of-item.ts';
-import { withDigest, type Item, type Part, type PlanItem, type Rubric } from './rubric.ts';
+import { rubricPoints, withDigest, type Item, type Part, type PlanItem, type Rubric } from './rubric.ts';
 import { rubricFileSchema, type RubricFile } from './rubric-file.ts';
 import { withRules } from './rules-of-parts.ts';
 import { usage } from '../../../support/lab-error.ts';
@@ -27,10 +27,32 @@ export const serviceRubrics = new Map(
   Object.values(serviceFolders).map((name) => [name, join(import.meta.dirname, `course/${name}.yaml`)]),
 );
 
-/** Reads the rubric in `file`. `default` is the built-in one for this kind of node. */
-export function rubricFor({ program }: NodeSpec, file = 'default'): Promise<Rubric> {
-  const builtIn = program.kind === 'course' ? courseRubric : defaultRubric;
-  return readRubric(file === 'default' ? builtIn : file);
+/** What `--rubric` takes besides a file. */
+export const builtInRubrics: readonly string[] = ['default', 'minimal', ...serviceRubrics.keys()];
+
+/**
+ * Reads the rubric that `--rubric` means.
+ * @param usual the file that `default` stands for
+ */
+export function rubricNamed(
+  name: string,
+  usual: string,
+  onNotice?: (notice: string) => void,
+): Promise<Rubric> {
+  if (name === 'minimal') return minimalRubric();
+  return readRubric(name === 'default' ? usual : (serviceRubrics.get(name) ?? name), onNotice);
+}
+
+export function rubricFor({ program }: NodeSpec, name = 'default'): Promise<Rubric> {
+  return rubricNamed(name, program.kind === 'course' ? courseRubric : defaultRubric);
+}
+
+/** The parts of the default rubric that need no optional feature, with equal shares of its points. */
+async function minimalRubric(): Promise<Rubric> {
+  const whole = await readRubric(defaultRubric);
+  const parts = whole.parts.filter(({ needs }) => needs.length === 0);
+  const points = rubricPoints(whole) / parts.length;
+  return withDigest({ ...whole, parts: parts.map((part) => ({ ...part, points })) });
 }
 
 const advice = 'The fields of a rubric are described in docs/reference/grading.md.';
@@ -70,6 +92,7 @@ export async function readRubric(file: string, onNotice?: (notice: string) => vo
       points,
       ...(search && { search }),
       ...(scenarios.length > 0 && { scenarios }),
+      ...(part.scenarios?.includes('reads') === true && { hasReadScenarios: true }),
     });
   }
   if (caps === undefined) {

@@ -120,7 +120,10 @@ const filePartSchema = z
     points: z.number().positive().max(1_000).optional(),
     search: searchSchema.optional(),
     /** The topics whose scenarios look for counterexamples. */
-    scenarios: z.array(z.enum(topics)).min(1).optional(),
+    scenarios: z
+      .array(z.enum([...topics, 'reads']))
+      .min(1)
+      .optional(),
     /** How many episodes each of those topics gets. With any, a proven violation also aims a further search. */
     episodes: z.int().min(0).max(500).optional(),
     /** Adds the scenarios that check a key-value service against the limits of the course's tester. */
@@ -170,7 +173,7 @@ function* misfitsOf(
 ): Generator<[field: string, problem: string]> {
   if (scenarios === undefined && (isService || (episodes ?? neighbours) !== undefined))
     yield ['scenarios', 'is missing'];
-  if (scenarios?.some((topic) => isServiceTopic(topic) !== isService) === true)
+  if (scenarios?.some((topic) => (topic !== 'reads' && isServiceTopic(topic)) !== isService) === true)
     yield [
       'scenarios',
       `takes ${serviceTopics.join(' and ')} in a rubric with the field service, and the other topics without it`,

@@ -75,6 +75,8 @@ const partSchema = z.strictObject({
   search: partSearchSchema.exactOptional(),
   /** The names of the part's scenarios with separate clocks, in the order of their topics. */
   scenarios: texts.exactOptional(),
+  /** Set if the part has the scenarios about reads. Only a node with its own messages gets them. */
+  hasReadScenarios: z.literal(true).exactOptional(),
   /** The names of the part's tests in the instructor's skeleton. */
   courseTests: texts.exactOptional(),
 });

@@ -9,8 +9,11 @@ import { isDecided, withoutResult, type GradedTest } from './test-results.ts';
 import { describeLayer, isOfRaft } from '../../../sim/counterexamples/layer.ts';
 import { isServiceTopic } from '../../../scenario/topics.ts';
 
-export function counterexampleResults(part: Part, progress: SubmissionProgress): GradedTest[] {
-  const names = part.scenarios ?? [];
+export function counterexampleResults(
+  part: Part,
+  progress: SubmissionProgress,
+  names = part.scenarios ?? [],
+): GradedTest[] {
   if (names.length > 0 && finalOutcome(progress, 'counterexamples')?.verdict === 'undecided')
     return [withoutResult('counterexamples', progress, 'counterexamples')];
   const { isMasked, areTooMany } = earlierBugsIn(part, progress);

@@ -1,7 +1,7 @@
 /**
  * Computes a submission's points from the outcomes of its jobs. Pure: the same journal gives the same grade.
  */
-import { pointsOf, type Rubric } from '../rubric/rubric.ts';
+import { pointsOf, type Part, type Rubric } from '../rubric/rubric.ts';
 import {
   isAttempted,
   isCourse,
@@ -16,8 +16,10 @@ import { clockOf, starterClockOf } from './clock.ts';
 import { missingFeatures, testFor } from '../rubric-tests/item-tests.ts';
 import { type GradedStatus, isUngraded, type ItemGrade, rounded, unmapped } from './item-score.ts';
 import { partScores } from './part-scores.ts';
-import { isGradedByHarm } from '../rubric-tests/graded-parts.ts';
+import { implementedParts, isGradedByHarm, type Graded } from '../rubric-tests/graded-parts.ts';
 import { describeWaivers } from './waivers.ts';
+import { planTests } from '../rubric-tests/list-tests.ts';
+import { hasOwnMessages, hasSteppedTests, wasStepped, whyNotStepped } from '../rubric-tests/stepped-tests.ts';
 
 export { isUngraded, rounded, type GradedStatus, type ItemGrade };
 
@@ -49,7 +51,7 @@ export function gradeOf(rubric: Rubric, submission: SubmissionRecord, progress: 
       ...describeWaivers(rubric, progress),
       ...(isLabNode(submission) ? [labNode] : []),
     ],
-    /** A note if cluster runs replaced the test cases of some items for a student's raft.go. */
+    /** A note if cluster runs replaced the test cases of some items. */
     notes,
     /** Whether only the course's tests and counterexamples count. */
     isByHarm,
@@ -80,6 +82,7 @@ function describeFallback(
   submission: SubmissionRecord,
   progress: SubmissionProgress,
 ): string[] {
+  if (hasOwnMessages({ submission, progress })) return describeWeakerParts(rubric, { submission, progress });
   if (!isCourse(submission) || progress.get('contract')?.outcome.verdict !== 'examined') return [];
   const names = rubric.parts
     .filter((part) => isAttempted(submission, part))
@@ -94,6 +97,25 @@ function describeFallback(
   if (names.length === 0) return [];
   return [
     `Graded from cluster runs instead of test cases: ${names.join(', ')}. Either ${unmapped.reason}, or a test case was inconclusive; "raft-lab verify --stage conformance" shows which.`,
+  ];
+}
+
+function describeWeakerParts(rubric: Rubric, graded: Graded): string[] {
+  const { progress } = graded;
+  const isWeaker = (part: Part): boolean =>
+    !(hasSteppedTests(part) && wasStepped(progress)) &&
+    part.items.some((item) => item.kind === 'rules' && planTests(part, item, progress).length > 0);
+  const names = [
+    ...new Set(
+      implementedParts(rubric, graded)
+        .filter(isWeaker)
+        .map(({ name }) => name),
+    ),
+  ];
+  if (names.length === 0) return [];
+  const why = whyNotStepped(progress)?.reason;
+  return [
+    `Tested only by runs with real clocks, which miss many bugs: ${names.join(', ')}. The lab cannot read this node's messages${why === undefined ? '' : `, and ${why}`}.`,
   ];
 }
 

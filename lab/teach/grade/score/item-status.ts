@@ -1,7 +1,6 @@
 /** The status of a rubric item, with its evidence. */
 import { raftRules, type RaftRuleName } from '../../../check/rules/rules.ts';
 import { failureLines } from '../../../conformance/api/failure.ts';
-import { allCases } from '../../../conformance/cases/all-cases.ts';
 import { describeSkip } from '../../../support/check-outcome.ts';
 import type { JobCheck, JobEvidence, JobFinding, JobSkip } from '../work/job-outcome.ts';
 
@@ -55,11 +54,7 @@ export type ItemStatus =
       /** The first test that did not pass. */
       readonly first?: Replayable | undefined;
     }
-  | {
-      readonly state: 'unsupported';
-      readonly why: string;
-      readonly first?: Replayable;
-    }
+  | { readonly state: 'unsupported'; readonly why: string }
   | { readonly state: 'not-graded'; readonly why: string }
   | { readonly state: 'skipped'; readonly why: string; readonly skipped: JobSkip }
   | { readonly state: 'pending' };
@@ -70,19 +65,7 @@ export function skippedStatus(skipped: JobSkip): ItemStatus {
 
 export function unsupported(missingFeatures: readonly string[]): ItemStatus {
   const reason = `the node does not list ${missingFeatures.map((feature) => `"${feature}"`).join(' and ')} among the features in its status.`;
-  return {
-    state: 'unsupported',
-    why: `Not tried: ${reason}`,
-    first: { replayFlags: flagsNeeding(missingFeatures) },
-  };
-}
-
-/** Selects a test case that cannot run without one of the features. Each needs `rpc`. */
-export function flagsNeeding(missing: readonly string[]): string | undefined {
-  const testCase = allCases.find(({ needs = [] }) =>
-    ['rpc', ...needs].some((need) => missing.includes(need)),
-  );
-  return testCase && `--only ${testCase.name}`;
+  return { state: 'unsupported', why: `Not tried: ${reason}` };
 }
 
 export function findingOf(result: JobCheck): ItemFinding {

@@ -10,7 +10,7 @@ import type { Blocker } from '../jobs/blocker.ts';
 import { scoreOf, type Calculation } from './calculation.ts';
 import { missingFeatures } from '../rubric-tests/item-tests.ts';
 import { isUngraded, notAttempted, type GradedStatus, type ItemGrade } from './item-score.ts';
-import { flagsNeeding, skippedStatus, unsupported, type ItemEvidence } from './item-status.ts';
+import { skippedStatus, unsupported, type ItemEvidence } from './item-status.ts';
 import { testsOfParts, type PartTests } from './part-tests.ts';
 import { dueJob } from '../jobs/due-job.ts';
 import type { Graded } from '../rubric-tests/graded-parts.ts';
@@ -60,6 +60,7 @@ function failuresByPart(tested: readonly PartTests[]): ReadonlyMap<Part, readonl
   const scored = tested.filter(({ gap }) => gap === undefined).map(({ part }) => part);
   const owns = (part: Part, { rule = '', counterexample }: ScoredFailure): boolean => {
     if (counterexample === undefined) return part.rules?.includes(rule) === true;
+    if (counterexample.harm === 'stale-read') return part.hasReadScenarios === true;
     const topic = lastTopicOf(part);
     return topic !== undefined && !isAfter(counterexample.needs, topic);
   };
@@ -73,22 +74,14 @@ function notImplemented(part: Part, { submission, progress }: Graded): GradedSta
   const missing = missingFeatures(part, progress);
   if (!isCourse(submission) || missing.join() !== 'snapshot') return unsupported(missing);
   if (lastTopicOf(part) === 'kv-snapshots')
-    return {
-      state: 'unsupported',
-      why: `Not tried: ${takesNoSnapshots.reason}.`,
-      first: { replayFlags: `--only ${part.scenarios?.[0]}` },
-    };
+    return { state: 'unsupported', why: `Not tried: ${takesNoSnapshots.reason}.` };
   const build = finalOutcome(progress, 'prepare');
   if (part.courseTests === undefined && build?.verdict === 'pass' && build.predatesSnapshots === true)
     return skippedStatus({
       reason: 'this Raft has no method Snapshot, which the skeleton has had since 2021',
       remedy: 'Name the parts of your course with --part, or its skeleton with --skeleton.',
     });
-  return {
-    state: 'unsupported',
-    why: 'Not tried: this Raft does not implement snapshots yet.',
-    first: { replayFlags: flagsNeeding(missing) },
-  };
+  return { state: 'unsupported', why: 'Not tried: this Raft does not implement snapshots yet.' };
 }
 
 const nothingApplies = {

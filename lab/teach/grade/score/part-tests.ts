@@ -20,6 +20,8 @@ import {
   type GradedTest,
 } from './test-results.ts';
 import { withAimedSearch } from './aimed-results.ts';
+import { hasOwnMessages, steppedNames, wasStepped } from '../rubric-tests/stepped-tests.ts';
+import { chargingOnce, losesData } from './runs-beside-scenarios.ts';
 
 export interface PartTests extends Pick<Calculation, 'source'> {
   readonly part: Part;
@@ -63,12 +65,18 @@ function testsByHarm(part: Part, { progress }: Graded): PartTests {
 function testsByItems(rubric: Rubric, graded: Graded): PartTests[] {
   const { submission, progress } = graded;
   const searches = listTests(rubric, graded).filter(isOfSearch);
+  const parts = implementedParts(rubric, graded);
+  const scenariosOf = (part: Part): GradedTest[] =>
+    counterexampleResults(part, progress, hasOwnMessages(graded) ? steppedNames(part) : part.scenarios);
+  const asRun = wasStepped(progress)
+    ? chargingOnce(failuresIn(parts.flatMap(scenariosOf)).some(losesData))
+    : (run: GradedTest) => run;
   let hasFailed = false;
-  return implementedParts(rubric, graded).map((part) => {
-    const ran = gradedItems(part, submission).map((item) => ({
-      item,
-      results: resultsOf(part, item, graded),
-    }));
+  return parts.map((part) => {
+    const ran = gradedItems(part, submission).map((item) => {
+      const results = resultsOf(part, item, graded);
+      return { item, results: item.kind === 'contract' ? results : results.map(asRun) };
+    });
     hasFailed ||= ran.some(({ results }) => results.some(({ outcome }) => outcome === 'failed'));
     // An unusual, correct design can block a test too. So that counts only after a failure, or in a checkpoint.
     const items = ran.map(({ item: { checkpoint }, results }) => ({
@@ -80,8 +88,8 @@ function testsByItems(rubric: Rubric, graded: Graded): PartTests[] {
     const searched = searches
       .filter((test) => test.kind === 'search' || test.kind === 'plan')
       .filter((test) => test.part === part.name)
-      .map((test) => resultOfRun(test.kind === 'plan' ? 'cluster' : 'search', test, progress));
-    const all = [...own, ...(course ?? []), ...searched, ...counterexampleResults(part, progress)];
+      .map((test) => asRun(resultOfRun(test.kind === 'plan' ? 'cluster' : 'search', test, progress)));
+    const all = [...own, ...(course ?? []), ...searched, ...scenariosOf(part)];
     const capping = failuresIn(all);
     const spoiled = all.find(({ outcome }) => outcome === 'spoiled');
     if (course !== undefined)
@@ -93,11 +101,13 @@ function testsByItems(rubric: Rubric, graded: Graded): PartTests[] {
         return checkpoint === undefined ? decided : combined(checkpoint, decided);
       },
     );
+    const feedback = all.flatMap((result) => result.feedback ?? []);
     return {
       part,
       all,
       capping,
       functional,
+      ...(feedback.length > 0 && { feedback }),
       source: items[0]?.checkpoint === undefined ? 'tests' : 'checkpoints',
       gap,
     };

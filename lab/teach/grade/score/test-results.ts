@@ -10,13 +10,13 @@ import type { PlanTest, SearchTest } from '../rubric-tests/rubric-test.ts';
 import { checksOfItem, featuresOf, missingFeatures, runsPlans, testFor } from '../rubric-tests/item-tests.ts';
 import {
   findingOf,
-  flagsNeeding,
   provenRuleOf,
   type ItemEvidence,
   type Replayable,
   type ItemFinding,
 } from './item-status.ts';
 import { afterWaivers } from './waivers.ts';
+import { staleReadRule } from '../../../conformance/api/checks/restarts.ts';
 
 export interface ScoredFailure extends Pick<JobCheck, 'counterexample'> {
   readonly test: string;
@@ -58,10 +58,11 @@ export function failuresIn(results: readonly GradedTest[]): ScoredFailure[] {
 export function combined(name: string, results: readonly GradedTest[]): GradedTest[] {
   const failures = failuresIn(results);
   const runs = results.flatMap((result) => result.runs ?? []);
+  const feedback = results.find((result) => result.feedback !== undefined)?.feedback;
   return results
     .toSorted((a, b) => outcomes.indexOf(a.outcome) - outcomes.indexOf(b.outcome))
     .slice(0, 1)
-    .map((worst) => ({ ...worst, name, failures, runs }));
+    .map((worst) => ({ ...worst, name, failures, runs, ...(feedback && { feedback }) }));
 }
 
 /** Each test case is a test. The API checks of an item are one test, and so are the runs of its plan. */
@@ -76,16 +77,18 @@ export function resultsOfItem(part: Part, item: Item, progress: SubmissionProgre
       name: each,
       outcome: 'failed',
       why,
-      replayFlags: stepFlags ?? flagsNeeding(missing),
+      replayFlags: stepFlags,
     }));
   }
   if (item.kind === 'contract') {
+    const isOfReads = ({ diagnosis }: JobCheck): boolean =>
+      diagnosis?.rule === staleReadRule && stepFlags === undefined && !part.judgedBy.includes('linearizable');
     const checks = checksOf(progress, 'contract').filter(({ check, section }) =>
       selectsCheck(item, check, section),
     );
     return combined(
       name,
-      checks.flatMap((check) => resultOfCheck(check, stepFlags)),
+      checks.flatMap((check) => (isOfReads(check) ? staleRead(check) : resultOfCheck(check, stepFlags))),
     );
   }
   const runs = combined(
@@ -124,6 +127,12 @@ export function withoutResult(name: string, progress: SubmissionProgress, job: s
     outcome: 'spoiled',
     why: why ?? 'it has no result',
   };
+}
+
+/** The write was there, so the check has shown what this part is about. */
+function staleRead(check: JobCheck): GradedTest {
+  const cost = 'No points in this part, because the write was not lost. The read was stale.';
+  return { name: check.check, outcome: 'passed', feedback: { ...findingOf(check), cost } };
 }
 
 /** @param usualFlags repeat a check that has no flags of its own */

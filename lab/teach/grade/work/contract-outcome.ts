@@ -8,6 +8,8 @@ import { apiFormat } from '../../../conformance/api/report-api.ts';
 import { screenOf } from '../../../stages/findings.ts';
 import { describeSkip } from '../../../support/check-outcome.ts';
 import { inconclusiveOutcome, outputLines, type JobCheck, type JobOutcome } from './job-outcome.ts';
+import { raftRules } from '../../../check/rules/rules.ts';
+import { staleReadRule } from '../../../conformance/api/checks/restarts.ts';
 
 /** The outcome also records the features that all nodes list in their status. */
 export function contractOutcome({ checks, evidence }: StageResult<ApiEvidence>): JobOutcome {
@@ -44,8 +46,15 @@ function resultOf(result: ApiResult): JobCheck {
   switch (result.outcome) {
     case 'passed':
       return { ...about, outcome: 'pass', examined: result.examined };
-    case 'failed':
-      return { ...about, outcome: 'fail', failure: failureOf(result) };
+    case 'failed': {
+      const diagnosis = { rule: staleReadRule, ...raftRules[staleReadRule].impact };
+      return {
+        ...about,
+        outcome: 'fail',
+        failure: failureOf(result),
+        ...(result.provenRule === staleReadRule && { diagnosis }),
+      };
+    }
     case 'inconclusive':
       return { ...about, outcome: 'not-tried', cause: 'lab' };
     case 'skipped': {

@@ -2,21 +2,28 @@
 import { relative } from 'node:path';
 import type { AimedResult } from '../../../sim/counterexamples/aimed-search.ts';
 import type { CounterexampleResult } from '../../../sim/counterexamples/find-counterexamples.ts';
-import type { CounterexampleEvidence } from '../../../sim/stages/counterexample-stage.ts';
+import type { RealEvidence } from '../../../sim/stages/real-scenario-stage.ts';
 import type { Explained } from '../../../sim/stages/report-counterexample.ts';
 import { stageName, aimedStageName } from '../../../sim/stages/select-tests.ts';
 import { type SimTestbed, clockedSimulator } from '../../../sim/stages/sim-testbed.ts';
 import type { StageResult } from '../../../stages/result.ts';
 import type { StageContext } from '../../../stages/stage.ts';
-import { clockFields, inconclusiveOutcome, type JobCheck, type JobOutcome } from './job-outcome.ts';
+import {
+  clockFields,
+  inconclusiveOutcome,
+  noEvidence,
+  type JobCheck,
+  type JobOutcome,
+} from './job-outcome.ts';
 import { storedLocation } from './stored-location.ts';
 
 export function counterexampleOutcome(
-  { evidence, summary }: StageResult<CounterexampleEvidence | undefined>,
+  { evidence, summary }: StageResult<RealEvidence | undefined>,
   testbed: SimTestbed,
   context: StageContext,
 ): JobOutcome {
   if (evidence === undefined) return inconclusiveOutcome(stageName, summary);
+  if ('reason' in evidence) return { verdict: 'skipped', skipped: evidence, ...noEvidence };
   const [{ results, features }, simulator] = [evidence, clockedSimulator(testbed)];
   return {
     verdict: 'examined',

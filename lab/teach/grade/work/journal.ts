@@ -63,7 +63,8 @@ export function jobContents({ parts, buildSeconds, skeleton }: Rubric): Readonly
       skeleton,
       parts.map(({ courseTests }) => courseTests),
     );
-  if (scenarios.length > 0) add('counterexamples', scenarios);
+  const reads = parts.some(({ hasReadScenarios }) => hasReadScenarios) ? ['reads'] : [];
+  if (scenarios.length + reads.length > 0) add('counterexamples', scenarios, ...reads);
   if (cases.length > 0) add('rules', cases, needs);
   if (parts.some(hasEpisodes)) add('aimed', scenarios, cases);
   for (const { name, judgedBy, items, search } of parts) {

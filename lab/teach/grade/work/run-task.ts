@@ -58,7 +58,7 @@ export async function runTask(
       return { ...(await gradeCases(testbed, context, task, flagsOf)), ...clock };
     }
     case 'counterexamples':
-      return await gradeScenarios(testbed, context, task);
+      return await gradeScenarios(testbed, { ...context, stopsAtFailure: false }, task);
     case 'aimed':
       return (await runTest(testbed, context, task, { name: 'aimed' })).outcome;
     case 'search':
