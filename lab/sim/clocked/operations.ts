@@ -84,6 +84,7 @@ export async function readBack(executor: ClockedExecutor): Promise<boolean> {
 
 /** Reads the keys at the leader. Unless hashes show the others' states, each of them leads in turn. Call it after `converge`. */
 export async function readAtEachLeader(executor: ClockedExecutor): Promise<void> {
+  await overtake(executor);
   const { connected, leader, writes } = executor;
   if (leader === undefined) return;
   await readAsLeader(executor, leader);
@@ -92,6 +93,16 @@ export async function readAtEachLeader(executor: ClockedExecutor): Promise<void>
   const unseen = writes.filter(({ seenAt }) => seenAt === undefined);
   for (const node of connected) if (node !== leader) await readAsLeader(executor, node);
   if (unseen.some(({ seenAt }) => seenAt !== undefined)) await readAsLeader(executor, leader);
+}
+
+/** Hashes can be compared only at equal indices. So the log must grow past a node that has applied more than the leader. */
+async function overtake(executor: ClockedExecutor): Promise<void> {
+  const { connected, leader } = executor;
+  if (leader === undefined) return;
+  const lead = Math.max(...connected.map(({ applied }) => applied)) - leader.applied;
+  if (lead <= 0 || lead > executor.writes.length) return;
+  for (let sent = 0; sent < lead; sent++) await executor.write(leader);
+  await converge(executor);
 }
 
 async function readAsLeader(executor: ClockedExecutor, node: ClockedNode): Promise<void> {

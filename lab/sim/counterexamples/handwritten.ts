@@ -193,12 +193,17 @@ const rulesOfSituations: Partial<typeof rulesByName> = {
   },
 };
 
-/** These are about what course code does not have: reads, responses to clients, pre-vote, batches and a disk. */
+/** These are about what course code does not have: reads, responses to clients, pre-vote, batches, a disk and even sizes. */
 const rulesOfServers: Partial<typeof rulesByName> = {
-  election: { 'two-candidates': ['one-vote-a-term'], 'late-pre-vote': ['elected-by-quorum'] },
+  election: {
+    'two-candidates': ['one-vote-a-term'],
+    'late-pre-vote': ['elected-by-quorum'],
+    'two-halves': ['elected-by-quorum'],
+  },
   replication: {
     'overtaken-candidate': ['votes-for-newer-logs'],
     'figure-8-in-batches': ['commits-own-term'],
+    'commit-beyond-repair': ['follower-commit'],
     'surviving-entry': ['no-means-never'],
     'read-at-deposed-leader': ['reads-need-round'],
     'read-at-minority': ['reads-need-round'],
