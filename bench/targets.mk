@@ -87,3 +87,7 @@ bench-explanations: $(TOOLS) ## score the rules, links and marks of failures; OP
 .PHONY: bench-stores
 bench-stores: $(RUNTIME) ## run a default verify on released stores, and print its verdict, work, time and memory; STORES= OPTIONS= CACHE= OUT= LAB= INSTALL_ONLY=1
 	$(RUN_TS) bench/stores/run.ts $(if $(STORES),--stores $(STORES)) $(if $(CACHE),--cache $(CACHE)) $(if $(OUT),--out $(OUT)) $(if $(LAB),--lab $(LAB)) $(if $(INSTALL_ONLY),--install-only) -- $(OPTIONS)
+
+.PHONY: bench-own-messages
+bench-own-messages: $(RUNTIME) ## run a default verify on 40 mistakes in nodes with their own messages (needs Go, Python, Java and Rust); resumes where it stopped; OPTIONS=
+	$(RUN_TS) bench/own-messages/run.ts $(OPTIONS)
