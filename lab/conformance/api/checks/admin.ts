@@ -66,7 +66,7 @@ const requiresToken = (feature: Feature, request: ApiRequest): ApiCheck => ({
 });
 
 /** Requests a snapshot, and retries while the node responds with `change-in-progress`. */
-async function requestSnapshot(nodes: ExaminedNodes, node: string): Promise<Exchange> {
+export async function requestSnapshot(nodes: ExaminedNodes, node: string): Promise<Exchange> {
   const attempt = () => nodes.sendWithToken(node, { method: 'POST', path: '/snapshot' });
   const settled = await nodes.eventually(nodes.limits.effectMs, async () => {
     const response = await attempt();

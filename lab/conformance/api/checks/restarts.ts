@@ -2,10 +2,11 @@
 import type { NodeId } from '../../../formats/history/history.ts';
 import { cas, read, write } from '../requests.ts';
 import type { ApiCheck } from '../check.ts';
-import { jsonObjectOf, type Exchange } from '../exchange.ts';
+import { featuresIn, jsonObjectOf, type Exchange } from '../exchange.ts';
 import { holds, swapped, written } from '../expectations.ts';
 import { Mismatch, SkipError } from '../mismatch.ts';
 import type { ExaminedNodes } from '../examined-nodes.ts';
+import { requestSnapshot } from './admin.ts';
 
 /** The node contract gives a node this long to exit after SIGTERM. */
 const stopLimitMs = 5_000;
@@ -174,7 +175,7 @@ export const restartChecks: readonly ApiCheck[] = [
   },
   {
     name: 'repeated-after-restart',
-    says: 'A retry with the same Idempotency-Key returns the original response, even after leader changes and restarts.',
+    says: 'A retry with the same Idempotency-Key returns the original response, even after leader changes, snapshots and restarts.',
     section: 'exactly-once',
     hint: 'Client sessions are part of the replicated state: rebuild them from the log, and include them in snapshots.',
     feature: 'idempotency',
@@ -189,6 +190,9 @@ export const restartChecks: readonly ApiCheck[] = [
       } finally {
         await nodes.restart([leader]);
       }
+      // Otherwise the nodes would rebuild the session from their logs, whatever their snapshots lack.
+      if (featuresIn(await nodes.statuses()).includes('snapshot'))
+        for (const node of nodes.names) await requestSnapshot(nodes, node);
       await nodes.end(nodes.names, 'kill');
       await nodes.restart(nodes.names);
       await nodes.expect(swap, swapped, [first]);

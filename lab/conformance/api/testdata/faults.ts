@@ -493,6 +493,10 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
       return { reply, restarts: () => (starts += 1) };
     })(),
   },
+  'leaves the client sessions out of its snapshots': {
+    fails: ['repeated-after-restart'],
+    mutant: 'snapshots-without-sessions',
+  },
   'reports no snapshot after a restart': {
     fails: ['status-survives-restart'],
     ...(() => {
