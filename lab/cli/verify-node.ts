@@ -137,6 +137,6 @@ async function show(
 function sourceFolder({ program }: NodeSpec): string {
   if (program.kind === 'project' || program.kind === 'course') return program.folder;
   throw usage(
-    '--watch needs a node that the lab builds from its source. Name a folder with a raft-lab.json or a raft.go.',
+    '--watch needs a node that the lab builds from its source. Name a folder with a raft-lab.json, a Dockerfile or a raft.go.',
   );
 }

@@ -2,7 +2,7 @@
  * Describes the node under test. Flags and settings become a `NodeSpec`, which is validated here and nowhere else,
  * and which turns back into the flags of a printed command.
  */
-import { join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { parseArgsStringToArgv } from 'string-argv';
 import type { Manifest } from '../formats/manifest.ts';
 import type { Guarantees } from '../formats/history/guarantees.ts';
@@ -48,6 +48,17 @@ export interface Project extends Optional<'image'> {
   readonly kind: 'project';
   readonly folder: string;
   readonly manifest: Manifest;
+  /** Set if the folder has no `raft-lab.json`: the Dockerfile for which the lab has made up the manifest. */
+  readonly file?: string;
+}
+
+export function projectName({ folder, manifest }: Project): string {
+  return manifest.name ?? basename(resolve(folder));
+}
+
+/** Returns the path of the file that makes the folder a node. */
+export function projectFile({ folder, file = 'raft-lab.json' }: Project): string {
+  return join(folder, file);
 }
 
 export interface NodeSpec {
@@ -268,7 +279,7 @@ function describeProgram(program: NodeSpec['program']): string {
     case 'course':
       return `the Raft in ${program.folder === '.' ? 'this folder' : program.folder}`;
     case 'project':
-      return `${program.manifest.name} (${join(program.folder, 'raft-lab.json')})`;
+      return `${projectName(program)} (${projectFile(program)})`;
   }
 }
 

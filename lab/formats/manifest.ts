@@ -10,11 +10,13 @@ const commandLine = z.union([z.string().min(1), z.tuple([z.string().min(1)], z.s
 
 export const manifestSchema = z
   .strictObject({
+    /** By default the name of the folder, or in grading the student's id. */
     name: z
       .string()
       .min(1)
       .max(nameMax)
-      .regex(/^\P{Cc}*$/u, 'must be a single line without control characters'),
+      .regex(/^\P{Cc}*$/u, 'must be a single line without control characters')
+      .optional(),
     /** The command that starts the node. It runs without a shell, in a copy of the submission's folder. */
     command: commandLine.optional(),
     /** A container image of the node, which the container engine already has or can pull. */

@@ -2,7 +2,7 @@
 import { execSync } from 'node:child_process';
 import { chmod, mkdir, mkdtemp, readdir, readFile, realpath, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { describeNode, type NodeOptions, type NodeSpec } from '../cluster/node-spec.ts';
@@ -41,6 +41,7 @@ test.each([
   ['src/raft1', { 'src/raft/raft.go': mit, 'src/raft1/raft.go': mit }],
   ['repo/src/raft1', { 'repo/src/raft1/raft.go': mit, 'old/raft.go': mit, 'node_modules/a/raft.go': mit }],
   ['raft', { 'raft/raft.go': tinyKv }],
+  ['src/raft', { Dockerfile: '', 'src/raft/raft.go': mit }],
   ['mine', { 'raft-lab.json': manifest({ course: 'mine' }), 'raft.go': mit }],
 ])('finds the raft.go in %s', async (course, files) => {
   expect((await find(files)).program).toMatchObject({ kind: 'course', folder: join(folder, course) });
@@ -54,6 +55,21 @@ test('starts the command of a manifest in its folder, and gives it an image in c
   if (spec.program.kind !== 'project') throw new Error('expected a project');
   const options = { logLine: () => undefined, signal: new AbortController().signal, out: undefined };
   expect(await buildProject(spec.program, 'docker', options)).toEqual({ ...node, image: 'python:3.15-slim' });
+});
+
+test.each([
+  ['.', { Dockerfile: '', 'test/Dockerfile': '' }],
+  ['repo', { 'repo/Dockerfile': '', '.devcontainer/Dockerfile': '' }],
+])('the Dockerfile in %s is a node', async (place, files) => {
+  const spec = await find(files);
+  const project = { kind: 'project', folder: join(folder, place), manifest: { dockerfile: 'Dockerfile' } };
+  expect(spec.program).toMatchObject(project);
+  expect(describeNode(spec)).toBe(`${basename(project.folder)} (${project.folder}/Dockerfile)`);
+});
+
+test("a manifest needs no name, and wins over a folder's Dockerfile", async () => {
+  const spec = await find({ Dockerfile: '', 'mine/raft-lab.json': '{ "command": "./node" }' });
+  expect(describeNode(spec)).toBe(`mine (${folder}/mine/raft-lab.json)`);
 });
 
 test('--cmd replaces the search, and starts in the folder', async () => {

@@ -16,7 +16,7 @@ import type { FolderEntry } from '../support/read-folder.ts';
 import { shellWord } from '../support/shell-word.ts';
 import { nodeOfAdapter } from './adapter-program.ts';
 import type { Candidate as RankedFile } from '../teach/index.ts';
-import { isArchive, isClutter, manifestName } from '../hosts/project/file-names.ts';
+import { isArchive, isClutter, isDockerfile, manifestName } from '../hosts/project/file-names.ts';
 import { readManifest } from '../hosts/project/read-manifest.ts';
 
 type Candidate = Pick<RankedFile, 'kind' | 'entry'>;
@@ -48,8 +48,9 @@ export async function findNode(
   // The lab's own folder is that of the reference node, whatever the user has created in it.
   if (isOptional && process.cwd() === labRoot) return nodeSpec(options, spell);
   const directory = folder ?? '.';
-  const [only, ...others] = await bestCandidates(directory);
-  if (only === undefined && (await (await import('../teach/index.ts')).isLaterLab(directory))) {
+  const [only, ...others] = await bestCandidates(directory, isOptional);
+  const hasRaft = only !== undefined && only.kind !== 'dockerfile';
+  if (!hasRaft && (await (await import('../teach/index.ts')).isLaterLab(directory))) {
     if (acceptsLaterLab) return nodeSpec({ ...options, folder: undefined, course: directory }, spell);
     throw usage(
       `${resolve(directory)} is a later lab of the course, and no Raft node. Name the folder of your raft.go, or test that lab:\n  ${labCommand} verify ${shellWord(directory)}`,
@@ -62,6 +63,10 @@ export async function findNode(
   const place = join(directory, dirname(entry.path));
   const rest = { ...options, folder: undefined };
   if (kind === 'mit' || kind === 'tinykv') return nodeSpec({ ...rest, course: place }, spell);
+  if (kind === 'dockerfile') {
+    const file = basename(entry.path);
+    return nodeSpec(rest, spell, { kind: 'project', folder: place, manifest: { dockerfile: file }, file });
+  }
   const manifest = await readManifest(place, { ...entry, path: manifestName });
   if ('problem' in manifest) throw usage(`The manifest in ${resolve(place)} is invalid. ${manifest.problem}`);
   if (manifest.course !== undefined)
@@ -74,8 +79,12 @@ async function folderAt(path: string): Promise<string> {
   const found = await stat(path).catch(() => undefined);
   if (found === undefined) throw usage(`There is no folder ${path}, or it cannot be read.`);
   if (found.isDirectory()) return path;
-  if (basename(path) === manifestName || path.endsWith('.go')) return dirname(path);
+  if (mayBeNode(basename(path))) return dirname(path);
   throw usage(`${path} is not a folder. ${adviceFor(path)}`);
+}
+
+function mayBeNode(name: string): boolean {
+  return name === manifestName || name.endsWith('.go') || isDockerfile(name);
 }
 
 function adviceFor(file: string): string {
@@ -94,8 +103,11 @@ function adviceFor(file: string): string {
 const depthMax = 3;
 const choicesShown = 5;
 
-/** Finds the node by the rules of grading, which prefer a manifest, `src/raft1`, and anything to a backup. */
-async function bestCandidates(directory: string): Promise<readonly Candidate[]> {
+/**
+ * Finds the node by the rules of grading, which prefer a manifest, `src/raft1`, and anything to a backup.
+ * @param isOptional whether the folder may have no node. A Dockerfile in a subfolder is then not taken for one.
+ */
+async function bestCandidates(directory: string, isOptional: boolean): Promise<readonly Candidate[]> {
   // Nothing ranks above the folder's own manifest.
   const own = await stat(join(directory, manifestName)).catch(() => undefined);
   if (own?.isFile() === true)
@@ -106,7 +118,7 @@ async function bestCandidates(directory: string): Promise<readonly Candidate[]> 
   const search = async (folder: string, depth: number): Promise<void> => {
     for (const entry of await readdir(join(directory, folder), { withFileTypes: true }).catch(() => [])) {
       const path = join(folder, entry.name);
-      const isWanted = entry.name === manifestName || entry.name.endsWith('.go');
+      const isWanted = mayBeNode(entry.name);
       if (isClutter(entry.name) || isHidden(path) || (entry.isFile() && !isWanted)) continue;
       const file = await stat(join(directory, path)).catch(() => undefined);
       if (file?.isDirectory() === true && depth < depthMax) await search(path, depth + 1);
@@ -114,7 +126,9 @@ async function bestCandidates(directory: string): Promise<readonly Candidate[]> 
     }
   };
   await search('', 0);
-  return (await (await import('../teach/index.ts')).findCandidates(directory, entries))[0] ?? [];
+  const { findCandidates, findDockerfiles } = await import('../teach/index.ts');
+  const near = entries.filter(({ path }) => !isOptional || dirname(path) === '.');
+  return (await findCandidates(directory, entries))[0] ?? findDockerfiles(near)[0] ?? [];
 }
 
 function severalFound(directory: string, candidates: readonly Candidate[], command: string): string {
@@ -134,6 +148,7 @@ function nothingFound(directory: string, command: string): string {
     `There is no node in ${resolve(directory)}, or up to three folders below it. The lab looked for:`,
     `  ${manifestName}   says how to build and start a node; every starter has one`,
     "  raft.go         from MIT's course (it imports labrpc) or from TinyKV (it imports eraftpb)",
+    '  Dockerfile      builds an image of a node',
     'Name another folder, say how your node starts, or create one:',
     `  ${labCommand} ${command} --cmd './my-node'`,
     `  ${labCommand} ${command} --image my-node:latest`,

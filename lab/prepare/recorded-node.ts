@@ -1,6 +1,6 @@
 /** Decides which node replays a stored run or a reproducer. */
-import { existsSync } from 'node:fs';
-import { isAbsolute, join } from 'node:path';
+import { existsSync, readdirSync } from 'node:fs';
+import { isAbsolute } from 'node:path';
 import { adapterNames } from '../adapters/built-in-adapters.ts';
 import { isYamlAdapter } from '../adapters/load-adapter.ts';
 import {
@@ -12,7 +12,7 @@ import {
   type NodeSpec,
 } from '../cluster/node-spec.ts';
 import { nodeOfAdapter } from '../prepare/adapter-program.ts';
-import { manifestName } from '../hosts/project/file-names.ts';
+import { isDockerfile, manifestName } from '../hosts/project/file-names.ts';
 import { findNode } from '../prepare/find-node.ts';
 import {
   nodeRecordSchema,
@@ -62,7 +62,7 @@ export async function recordedNode(
   requireSecrets(from, record, given);
   const { node, project } = record;
   const overrides = { adapter, env: options.env, cluster: given.cluster ?? record.cluster };
-  if (project !== undefined && existsSync(join(project, manifestName))) {
+  if (project !== undefined && isProject(project)) {
     const image = node.kind === 'command' && overrides.cluster !== 'process' ? node.image : undefined;
     return findNode({ ...overrides, folder: project, image });
   }
@@ -73,6 +73,14 @@ export async function recordedNode(
   if (node.kind === 'course') requirePath(from, node.folder, 'a node in', '--course');
   if (given.hint === undefined && hint !== undefined) requirePath(from, hint, 'the field map', '--hint');
   return nodeSpec({ ...recorded, ...overrides, hint });
+}
+
+function isProject(folder: string): boolean {
+  try {
+    return readdirSync(folder).some((name) => name === manifestName || isDockerfile(name));
+  } catch {
+    return false;
+  }
 }
 
 /** Returns what a replay may take from a record that is not signed, provided that the options name the rest. */
@@ -112,7 +120,7 @@ function isOwnProgram({ cmd, image, compose, course }: NodeOptions): boolean {
 function requireSecrets(from: string, record: NodeRecord, { env = {} }: NodeOptions): void {
   const { node, project, withheld } = record;
   // A project's manifest has the whole command.
-  const isRebuilt = project !== undefined && existsSync(join(project, manifestName));
+  const isRebuilt = project !== undefined && isProject(project);
   const isMasked = node.kind === 'command' && !isRebuilt && node.argv.some((word) => word.includes(mask));
   const missing = withheld.filter((name) => env[name] === undefined);
   if (!isMasked && missing.length === 0) return;

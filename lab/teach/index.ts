@@ -11,7 +11,7 @@ import type { Testbed } from '../stages/testbed/testbed.ts';
 import { serviceAt } from './raftgo/service-folder.ts';
 
 export { isLaterLab } from './raftgo/later-labs.ts';
-export { findCandidates, type Candidate } from './sources/candidates.ts';
+export { findCandidates, findDockerfiles, type Candidate } from './sources/candidates.ts';
 
 export async function buildCourse(spec: NodeSpec, options: BuildOptions): Promise<BuiltNode> {
   if (spec.program.kind !== 'course') throw new TypeError('this is not course code');

@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 import { cp, realpath, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { imageFor } from '../../cluster/image-for.ts';
-import { argvOf, type Project } from '../../cluster/node-spec.ts';
+import { argvOf, projectFile, projectName, type Project } from '../../cluster/node-spec.ts';
 import type { Manifest } from '../../formats/manifest.ts';
 import type { BuildEnd } from '../build-watch.ts';
 import type { BuiltNode, Runnable } from '../choose-cluster.ts';
@@ -11,7 +11,6 @@ import { isGradedCopy } from '../../os/sandbox/sandbox.ts';
 import { LabError, messageOf, usage } from '../../support/lab-error.ts';
 import { makeFolder, makeFoldersWritable } from '../../support/make-folder.ts';
 import { reportProgress, type LogLine } from '../../support/report-progress.ts';
-import { manifestName } from './file-names.ts';
 import { isOwnFolder, labOutputIn, standInFor } from './own-folders.ts';
 import { buildImage, imageOf, lastLines, runBuild } from './run-build.ts';
 import { rememberSecretsIn } from '../../support/secrets.ts';
@@ -32,7 +31,7 @@ export async function buildProject(
   { logLine, signal, out }: ProjectBuild,
 ): Promise<Runnable> {
   const { folder, manifest } = project;
-  const { name, command, dockerfile } = manifest;
+  const { command, dockerfile } = manifest;
   const source = resolve(folder);
   rememberSecretsIn(manifest.build ?? '', 'seen');
   // The graded copy of a submission is built already, and its code must stay in its sandbox.
@@ -43,10 +42,10 @@ export async function buildProject(
   const program = manifestProgram(manifest, { directory, tag, runsCommand: !hasOwnImage });
   if (program.kind === 'image' && cluster === 'process')
     throw usage(
-      `${join(folder, manifestName)} has no command, so it needs containers. Omit --cluster process.`,
+      `The node of ${projectFile(project)} is an image, so it needs containers. Omit --cluster process.`,
     );
   const step = async (what: string, run: () => Promise<BuildEnd>): Promise<void> => {
-    using _ = reportProgress(logLine, `Building ${name}`);
+    using _ = reportProgress(logLine, `Building ${projectName(project)}`);
     requireBuilt(await run(), what, signal);
   };
   const settings = { directory, limits: undefined, signal };

@@ -76,6 +76,11 @@ export function isManifest(name: string): boolean {
   return /^raft[-_ ]?lab\.json$/.test(intendedName(name));
 }
 
+/** Whether a file is a `Dockerfile`, also if an editor has changed its case or added `.txt`. */
+export function isDockerfile(name: string): boolean {
+  return /^dockerfile(?:\.txt)?$/i.test(name);
+}
+
 const shownMax = 5;
 
 /** Joins the first few names for use in a message. */

@@ -6,6 +6,7 @@ import {
   isArchive,
   isBackup,
   isClutter,
+  isDockerfile,
   isManifest,
   manifestName,
 } from '../../hosts/project/file-names.ts';
@@ -23,9 +24,9 @@ import {
 export interface Candidate {
   /**
    * What the file is. `mit` and `tinykv` mean a student's raft.go for that course, which needs no manifest.
-   * `starter` means a starter's own file without its project.
+   * `starter` means a starter's own file without its project, and `dockerfile` a Dockerfile without a manifest.
    */
-  readonly kind: 'manifest' | 'mit' | 'tinykv' | 'archive' | 'starter';
+  readonly kind: 'manifest' | 'mit' | 'tinykv' | 'dockerfile' | 'archive' | 'starter';
   readonly entry: FolderEntry;
   /**
    * Ranks this file against the others that could define the node. Ranks are compared element by element, and
@@ -36,7 +37,15 @@ export interface Candidate {
   readonly flaw: 'a backup' | 'the unchanged skeleton' | undefined;
 }
 
-const kindOrder = ['manifest', 'raft', 'renamed manifest', 'renamed raft', 'archive', 'starter'] as const;
+const kindOrder = [
+  'manifest',
+  'raft',
+  'renamed manifest',
+  'renamed raft',
+  'dockerfile',
+  'archive',
+  'starter',
+] as const;
 /** Folders in order of preference. MIT's course uses `src/raft1` since 2025, and used `src/raft` before. */
 const courseFolders = [/(?:^|\/)src\/raft1$/, /(?:^|\/)src\/raft$/, /(?:^|\/)raft1$/, /(?:^|\/)raft$/, /^/];
 
@@ -57,8 +66,18 @@ export async function findCandidates(
     ...own
       .filter(({ path, kind }) => kind !== 'link' && isArchive(path))
       .map((entry) => ranked('archive', entry)),
-  ].toSorted(byRank);
-  return [...Map.groupBy(all, ({ rank }) => rank.join()).values()];
+  ];
+  return inGroups(all);
+}
+
+/** Like `findCandidates`, for a folder that has no other node. Many projects have a Dockerfile for another purpose. */
+export function findDockerfiles(entries: readonly FolderEntry[]): readonly (readonly Candidate[])[] {
+  const files = ownEntries(entries).filter(({ path }) => isDockerfile(basename(path)));
+  return inGroups(files.map((entry) => ranked('dockerfile', entry)));
+}
+
+function inGroups(candidates: readonly Candidate[]): readonly (readonly Candidate[])[] {
+  return [...Map.groupBy(candidates.toSorted(byRank), ({ rank }) => rank.join()).values()];
 }
 
 export function byRank(a: Candidate, b: Candidate): number {
@@ -72,7 +91,7 @@ export function ranked(kind: Candidate['kind'], entry: FolderEntry, isUnchanged 
   const what = isRaft ? 'raft' : kind;
   const isExact = [manifestName, raftName].includes(basename(entry.path));
   const order = kindOrder.indexOf(
-    what === 'archive' || what === 'starter' || isExact ? what : `renamed ${what}`,
+    (what === 'manifest' || what === 'raft') && !isExact ? `renamed ${what}` : what,
   );
   const place = isRaft ? courseFolders.findIndex((pattern) => pattern.test(dirname(entry.path))) : 0;
   const skeleton = isUnchanged ? 'the unchanged skeleton' : undefined;

@@ -86,9 +86,11 @@ function isSetAside(other: Ordered, chosen: Ordered): boolean {
   // The Makefile of MIT's course leaves such an archive after each lab. Its tests of Raft never use a later lab's copy.
   if (chosen.kind === 'mit')
     return /^lab\w+-handin\./.test(basename(path)) || isInLabOn(dirname(chosen.entry.path), path);
-  // A manifest says which of the code in its folder runs, unless a further download was saved there.
+  // A manifest or a Dockerfile says which of the code in its folder runs, unless a further download was saved there.
   const isInside = !relative(dirname(chosen.entry.path), path).startsWith('../');
   const isDownload = other.kind === 'archive' || downloadNumber(path) > downloadNumber(chosen.entry.path);
   const isSibling = dirname(path) === dirname(chosen.entry.path) && other.kind !== 'mit';
-  return chosen.kind === 'manifest' && isInside && !isDownload && !isSibling;
+  return (
+    (chosen.kind === 'manifest' || chosen.kind === 'dockerfile') && isInside && !isDownload && !isSibling
+  );
 }

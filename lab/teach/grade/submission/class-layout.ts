@@ -21,6 +21,7 @@ import {
   isArchive,
   isBackup,
   isClutter,
+  isDockerfile,
   isManifest,
   manifestName,
   someNames,
@@ -69,15 +70,15 @@ export async function layoutOf(
   if (inner !== undefined) return inner;
   if (
     listed.students.some(([{ upload }]) => upload !== undefined) ||
-    (await studentsWithNodes(listed.students)).length > 0
+    (await studentsWithNodes(listed.students, isNodeOrDockerfile)).length > 0
   )
     return { ...listed, layoutNote: undefined };
   if (listed.students.length + listed.ignored.length > 0 && !`${out}/`.startsWith(join(folder, '/')))
     return asOne(
-      `${directory} is read as one submission, because nothing in it has a ${manifestName} or a ${raftName}.`,
+      `${directory} is read as one submission, because nothing in it has a ${manifestName}, a Dockerfile or a ${raftName}.`,
     );
   throw usage(
-    `${directory} contains no submissions: expected folders or archives, each with a ${manifestName} or a raft.go (docs/reference/grading.md).`,
+    `${directory} contains no submissions: expected folders or archives, each with a ${manifestName}, a Dockerfile or a raft.go (docs/reference/grading.md).`,
   );
 }
 
@@ -110,7 +111,7 @@ async function singleSubmissionMarker(
   const inRepository =
     students.length > 1 ? repositoryPaths.find((path) => existsSync(join(folder, path))) : undefined;
   const marker = existsSync(join(folder, raftName)) ? raftName : (names.find(isNodeFile) ?? inRepository);
-  if (marker === undefined) return undefined;
+  if (marker === undefined) return ownDockerfile(folder, students);
   const otherStudents = (await studentsWithNodes(students)).filter(
     ([{ name, kind }]) => !isOwn(name) && !isBackup(name) && (kind !== 'file' || marker !== raftName),
   );
@@ -119,6 +120,19 @@ async function singleSubmissionMarker(
   return otherStudents.length <= (marker === raftName || marker.startsWith('src/') ? 1 : 0)
     ? marker
     : undefined;
+}
+
+/** Returns the folder's Dockerfile, unless it may be the instructor's, which lies beside a class. */
+async function ownDockerfile(
+  folder: string,
+  students: readonly StudentEntries[],
+): Promise<string | undefined> {
+  const dockerfile = (await readdir(folder)).find(isDockerfile);
+  if (dockerfile === undefined) return undefined;
+  const others = (await studentsWithNodes(students, isNodeOrDockerfile)).filter(
+    ([{ name }]) => !isOwn(name) && !isBackup(name) && name !== 'vendor',
+  );
+  return others.length <= 1 ? dockerfile : undefined;
 }
 
 function isOwn(name: string): boolean {
@@ -164,13 +178,17 @@ async function classInside(
     (await singleSubmissionMarker(folder, listed.students)) !== undefined
   )
     return undefined;
-  const nodes = (await studentsWithNodes(listed.students)).filter(([{ name }]) => !isBackup(name));
+  const hasSeveral = async (isNode: IsNode): Promise<boolean> =>
+    (await studentsWithNodes(listed.students, isNode)).filter(([{ name }]) => !isBackup(name)).length > 1;
   // The folder holds a class if it has an export's list of students, if the file names identify several
-  // students, or if the outermost wrapper folder directly contains several Raft implementations.
+  // students, or if the outermost wrapper folder directly contains several Raft implementations. One
+  // Dockerfile beside one Raft is more likely a part of its project.
   const isClass =
     (await readRoster(folder, listed.students)).file !== undefined ||
     studentsAmong(listed.students.flat().map(({ name }) => name)) > 1 ||
-    (depth === 0 && wrapper.kind === 'folder' && nodes.length > 1);
+    (depth === 0 &&
+      wrapper.kind === 'folder' &&
+      ((await hasSeveral(isNodeFile)) || (await hasSeveral(isDockerfile))));
   const found = isClass
     ? {
         ...listed,
@@ -185,35 +203,43 @@ async function classInside(
   return { ...found, ignored: [...outer.ignored, ...unpacked, ...found.ignored] };
 }
 
+type IsNode = (name: string) => boolean;
+
 function isNodeFile(name: string): boolean {
   return isManifest(name) || isNamedRaft(name);
 }
 
+function isNodeOrDockerfile(name: string): boolean {
+  return isNodeFile(name) || isDockerfile(name);
+}
+
 /** Returns the students whose file names suggest that they submitted a Raft implementation or an archive. */
-async function studentsWithNodes(students: readonly StudentEntries[]): Promise<readonly StudentEntries[]> {
+async function studentsWithNodes(
+  students: readonly StudentEntries[],
+  isNode: IsNode = isNodeFile,
+): Promise<readonly StudentEntries[]> {
   const found = [];
   for (const studentEntries of students) {
     const [{ kind, path }] = studentEntries;
     const isPacked = studentEntries.some((entry) => entry.kind === 'archive' || entry.kind === 'file');
-    if (isPacked || (kind === 'folder' && (await containsNode(path.toString(), depthMax))))
+    if (isPacked || (kind === 'folder' && (await containsNode(path.toString(), depthMax, isNode))))
       found.push(studentEntries);
   }
   return found;
 }
 
-async function containsNode(folder: string, depth: number): Promise<boolean> {
+async function containsNode(folder: string, depth: number, isNode: IsNode): Promise<boolean> {
   if (depth === 0) return false;
   const all = await readdir(folder, { withFileTypes: true }).catch(() => []);
   const entries = all.filter(({ name }) => !isClutter(name));
   const endsInRaft = (name: string): boolean => isNamedRaft(intendedName(name).replace(/^.*[-_ ]/s, ''));
   if (
     entries.some(
-      (entry) =>
-        isNodeFile(entry.name) || endsInRaft(entry.name) || (entry.isFile() && isArchive(entry.name)),
+      (entry) => isNode(entry.name) || endsInRaft(entry.name) || (entry.isFile() && isArchive(entry.name)),
     )
   )
     return true;
   for (const entry of entries)
-    if (entry.isDirectory() && (await containsNode(join(folder, entry.name), depth - 1))) return true;
+    if (entry.isDirectory() && (await containsNode(join(folder, entry.name), depth - 1, isNode))) return true;
   return false;
 }

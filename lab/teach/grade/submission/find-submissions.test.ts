@@ -214,7 +214,7 @@ describe('a raft-lab.json', () => {
     ['', /^raft-lab\.json: .*empty/],
     ['{"name": ', /^raft-lab\.json:1: /],
     ['{\n"name": "Ada",\n"comand": "./node"\n}', /^raft-lab\.json:3: comand: /m],
-    ['{\n"command": "./node"\n}', /^raft-lab\.json:1: name: /],
+    ['{\n"name": "",\n"command": "./node"\n}', /^raft-lab\.json:2: name: /],
     ['{"name": "Ada"}', /command, image, dockerfile/],
     ['{"name": "Ada", "image": "a", "dockerfile": "Dockerfile"}', /image and dockerfile/],
     ['{"name": "Ada", "command": []}', /^raft-lab\.json:1: command: /],

@@ -1,5 +1,5 @@
 /** Parses the file names that learning management systems (LMS) use when they export students' uploads. */
-import { isArchive, isManifest, looseKey, stemOf } from '../../../hosts/project/file-names.ts';
+import { isArchive, isDockerfile, isManifest, looseKey, stemOf } from '../../../hosts/project/file-names.ts';
 import { isGoFile, raftName } from '../../sources/raft-sources.ts';
 import { sortableTime } from './brightspace-time.ts';
 import { isNamedRaft } from './starter-files.ts';
@@ -123,7 +123,13 @@ export function studentsAmong(names: readonly string[]): number {
 }
 
 function isCode(file: string): boolean {
-  return isArchive(file) || isGoFile(file) || isManifest(file) || isNamedRaft(file);
+  return (
+    isArchive(file) ||
+    isGoFile(file) ||
+    isManifest(file) ||
+    isDockerfile(file.replace(/-\d+$/, '')) ||
+    isNamedRaft(file)
+  );
 }
 
 /**

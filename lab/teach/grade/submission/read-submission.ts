@@ -13,6 +13,7 @@ import { fileOf, type ClassEntry, type StudentEntries, type IgnoredEntry } from 
 import {
   downloadNumber,
   isCalledOld,
+  isDockerfile,
   isManifest,
   manifestName,
   someNames,
@@ -34,7 +35,7 @@ export { isLeftOut, leftOut } from '../../../hosts/project/file-names.ts';
 
 export interface ReadSubmission extends Submission {
   /**
-   * The selected manifest or raft.go, relative to the folder of all submissions. Undefined if there is none.
+   * The selected manifest, Dockerfile or raft.go, relative to the folder of all submissions. Undefined if there is none.
    */
   readonly selectedFile: string | undefined;
   /**
@@ -158,8 +159,9 @@ function isDecisive({ entry: { kind, upload }, used, selectedFile, node }: Attem
   // An unreadable attempt in Blackboard, Brightspace or Autolab could contain the student's newest code. Do not grade
   // an older upload in its place.
   if (selectedFile === undefined) return 'cause' in node && upload?.batch !== undefined;
-  // An upload that consists of only a manifest has no code to run.
-  return !(kind === 'file' && used.length === 1 && isManifest(upload?.file ?? ''));
+  // An upload that consists of only a manifest or a Dockerfile has no code to run.
+  const name = upload === undefined ? '' : nameBeforeResubmission(upload);
+  return !(kind === 'file' && used.length === 1 && (isManifest(name) || isDockerfile(name)));
 }
 
 /**
@@ -246,7 +248,8 @@ function selectionOf(
       ? []
       : [`${isEmpty ? 'Submitted' : 'Not selected'}: ${escapeControls(someNames(others))}`];
   if (selectedFile === undefined) return rest;
-  const isRenamed = entry.kind !== 'file' && ![manifestName, raftName].includes(basename(selectedFile));
+  const isRenamed =
+    entry.kind !== 'file' && ![manifestName, raftName, 'Dockerfile'].includes(basename(selectedFile));
   return isRenamed || rest.length > 0 ? [`Selected: ${escapeControls(selectedFile)}`, ...rest] : [];
 }
 

@@ -7,8 +7,14 @@ import { LabError, messageOf } from '../../../support/lab-error.ts';
 import { FolderError, readFolder, type FolderEntry } from '../../../support/read-folder.ts';
 import { courseNode } from './course-node.ts';
 import { contentDigest } from './content-digest.ts';
-import { isLeftOut, manifestName } from '../../../hosts/project/file-names.ts';
-import { findCandidates, ownEntries, ranked, type Candidate } from '../../sources/candidates.ts';
+import { isDockerfile, isLeftOut, manifestName } from '../../../hosts/project/file-names.ts';
+import {
+  findCandidates,
+  findDockerfiles,
+  ownEntries,
+  ranked,
+  type Candidate,
+} from '../../sources/candidates.ts';
 import { studentsAmong } from './lms-names.ts';
 import { readManifest } from '../../../hosts/project/read-manifest.ts';
 import { chooseByContent } from './choose-by-content.ts';
@@ -19,7 +25,9 @@ import { submissionLimits, type ManifestProblem } from './submission.ts';
 import { unpack } from './unpack.ts';
 import { readVersions } from './versions.ts';
 
-export const missingManifest: ManifestProblem = { problem: `there is no ${manifestName} in the folder` };
+export const missingManifest: ManifestProblem = {
+  problem: `there is no ${manifestName} or Dockerfile in the folder`,
+};
 
 /** Maximum depth of nested archives. Some learning management systems wrap a student's archive in another one. */
 const nestingMax = 3;
@@ -87,23 +95,26 @@ async function inFolder(directory: string, search: Search): Promise<SubmissionFi
     .filter(({ isInProject }) => !isInProject)
     .map(({ entry }) => ranked('starter', entry));
   const folder = { directory, entries, candidates: groups.flat(), starterFiles, staging: search.staging };
-  const archives: SubmissionFiles[] = [];
+  const archives = new Map<string, SubmissionFiles>();
   const open = async (candidate: Candidate): Promise<SubmissionFiles> => {
     if (candidate.kind !== 'archive') {
       const node = await nodeAt(candidate, folder);
       return { ...node, work: await workIn(node) };
     }
-    const inner = within(candidate.entry.path, await inArchive(directory, candidate.entry, search));
-    archives.push(inner);
+    const { path } = candidate.entry;
+    const inner = archives.get(path) ?? within(path, await inArchive(directory, candidate.entry, search));
+    archives.set(path, inner);
     return inner;
   };
-  const chosen = await chooseByContent(
-    [...groups.flat(), ...lone],
-    open,
-    await readVersions(directory, entries),
-  );
+  const versions = await readVersions(directory, entries);
+  const dockerfiles = findDockerfiles(entries).flat();
+  let chosen = await chooseByContent([...groups.flat(), ...lone], open, versions);
+  // A Dockerfile counts only if there is no other kind of node, not even in an archive.
+  const hasRaft = chosen?.selectedFile !== undefined && !isDockerfile(basename(chosen.selectedFile));
+  if (!hasRaft && dockerfiles.length > 0)
+    chosen = await chooseByContent([...dockerfiles, ...groups.flat()], open, versions);
   if (chosen !== undefined) return chosen;
-  const [only, ...more] = archives;
+  const [only, ...more] = archives.values();
   if (only !== undefined && more.length === 0) return only;
   const empty = await without(missingManifest, true);
   return {
@@ -126,10 +137,14 @@ async function nodeAt(chosen: Candidate, folder: Folder): Promise<SubmissionFile
   const found = { selectedFile: path, isEmpty: false, others: [] };
   const file = chosen.kind === 'starter' ? starterFiles.find(({ entry }) => entry.path === path) : undefined;
   if (file !== undefined) return { ...found, ...(await starterNode(file, folder)), isCompleted: true };
-  if (chosen.kind !== 'manifest') return { ...found, ...(await courseNode({ ...folder, chosen })) };
+  if (chosen.kind !== 'manifest' && chosen.kind !== 'dockerfile')
+    return { ...found, ...(await courseNode({ ...folder, chosen })) };
   const root = join(directory, dirname(path));
   const inside = dirname(path) === '.' ? entries : await readFolder(root, submissionLimits, isLeftOut);
-  const node = await readManifest(root, { ...chosen.entry, path: basename(path) });
+  const node =
+    chosen.kind === 'dockerfile'
+      ? { dockerfile: basename(path) }
+      : await readManifest(root, { ...chosen.entry, path: basename(path) });
   return { ...found, directory: root, digest: await contentDigest(root, inside), node };
 }
 

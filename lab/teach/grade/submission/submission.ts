@@ -1,6 +1,6 @@
 /**
  * A submission is a folder with a manifest (`raft-lab.json`) that specifies how to build and start its node.
- * A student's raft.go for MIT's course needs no manifest.
+ * A student's raft.go for MIT's course needs no manifest, and neither does a folder with a Dockerfile.
  */
 import * as z from 'zod';
 import { manifestSchema } from '../../../formats/manifest.ts';
@@ -49,7 +49,7 @@ export interface Submission extends SubmissionRecord {
 export function nameOf({ id, manifest, students = [] }: SubmissionRecord): string {
   const names = students.map(({ name }) => name).filter((name) => name !== '');
   if (names.length > 0) return names.join(', ');
-  return 'problem' in manifest ? id : manifest.name;
+  return 'problem' in manifest ? id : (manifest.name ?? id);
 }
 
 /** A manifest names the parts of a rubric file, so it says nothing about the steps of the tutorial. */

@@ -45,9 +45,9 @@ async function hasImagesOf(starter: Starter, manifest: Manifest, folder: string)
   return (await readSource(folder, dockerfile)) === (await readSource(starter.folder, 'Dockerfile'));
 }
 
-function starterControl({ folder: own, manifest }: Starter): ControlSubmission {
+function starterControl({ folder: own, manifest, language }: Starter): ControlSubmission {
   return {
-    name: manifest.name.replace(/^The/, 'the unchanged'),
+    name: manifest.name?.replace(/^The/, 'the unchanged') ?? language,
     manifest,
     write: (folder) => copyOwnFiles(own, folder),
   };
