@@ -38,7 +38,7 @@ export async function verifyRubric(
   const isSelected = options.part !== undefined;
   const progress = await progressOf(spec, context.out, options);
   const isResuming = !isSelected && progress?.outcomes.size !== 0;
-  const testbed = await buildTestbed(spec, context);
+  const testbed = await buildTestbed(spec, { ...context, buildSeconds: rubric.buildSeconds });
   const noDiskFaults = await announceSkips(partsLeft(rubric.parts, { isSelected, progress }), testbed, json);
   const groups = await rubricStages(testbed, rubric, { isSelected, progress, noDiskFaults }, async (parts) =>
     fromStart ? parts : withSavedReproducers(testbed, context.out, parts),

@@ -36,8 +36,13 @@ export interface BuildEnd {
   readonly problem: string | undefined;
   /** The last part of the build's output. */
   readonly output: string;
-  /** Set if the build has failed after it tried to reach a network that its sandbox does not have. */
+  /** Set if the build has failed after it tried to reach a host that it may not or cannot reach. */
   readonly lackedNetwork?: true;
+}
+
+/** An image gets twice the time of a build, because its base image may have to be pulled first. */
+export function imageLimits(buildSeconds = buildLimits.timeMs / 1_000): BuildLimits {
+  return { ...buildLimits, timeMs: 2 * buildSeconds * 1_000 };
 }
 
 const outputKeptCharacters = 16_384;

@@ -1,20 +1,18 @@
 /**
- * Builds a student's submission in a container. The container has no network, and can write only to the
+ * Builds a student's submission in a container. The container has no network of its own, and can write only to the
  * submission's folder and a small `/tmp`. It is removed afterwards, even if the lab is killed.
  */
-import { randomBytes } from 'node:crypto';
 import type { HostConfig } from 'dockerode';
 import { BuildWatch, type BuildEnd, type BuildLimits } from '../build-watch.ts';
 import { diskUseOf } from '../../os/disk-bytes.ts';
-import { Watchdog } from '../../os/watchdog/watchdog.ts';
 import { LabError, messageOf } from '../../support/lab-error.ts';
-import { siblingModule } from '../../support/sibling-module.ts';
 import { engineStatus, labelsOf, requireEngine } from './engine.ts';
 import { prepareBaseImage, requireWorkspace } from './images/base-image.ts';
+import { startBuildNetwork, type BuildReach } from './images/build-network.ts';
+import { guardBuild } from './images/guard-build.ts';
 import { LabContainer } from './lab-container.ts';
 import { hardened, cpuLimit, type EngineCpus } from './limits.ts';
 import { homeInside, mountedFolder } from './mounted-folder.ts';
-import { removeLabelled } from './remove-labelled.ts';
 import { requireImage } from './images/pull-image.ts';
 
 /**
@@ -51,19 +49,20 @@ export interface ContainedBuild {
   readonly image: string | undefined;
   /** Undefined for the user's own project, whose build also has a network. */
   readonly limits: BuildLimits | undefined;
+  /** What a build with limits can reach. By default nothing. */
+  readonly reach?: BuildReach | undefined;
   readonly signal: AbortSignal;
 }
 
 export async function containedBuild(build: ContainedBuild): Promise<BuildEnd> {
-  const { line, directory, limits, signal } = build;
+  const { line, directory, limits, reach, signal } = build;
   const engine = await requireEngine();
   const info = (await engine.info()) as EngineCpus;
   const image = build.image ?? (await prepareBaseImage(engine, requireWorkspace(noBaseImage)));
   await requireImage(engine, image);
-  const runId = `build-${process.pid}-${randomBytes(4).toString('hex')}`;
-  const remover = siblingModule(import.meta.url, './remove-labelled');
-  await using watchdog = await Watchdog.start();
-  const release = watchdog.guard({ kind: 'command', argv: [process.execPath, remover, runId] });
+  await using network = reach && (await startBuildNetwork(engine, reach));
+  await using cleanup = new AsyncDisposableStack();
+  const runId = await guardBuild(cleanup);
   const folder = await mountedFolder(engine, directory, '/submission');
   using watch = new BuildWatch(limits, signal, () => diskUseOf(directory));
   try {
@@ -72,6 +71,7 @@ export async function containedBuild(build: ContainedBuild): Promise<BuildEnd> {
       .withLabels(labelsOf(runId))
       .withEnvironment({ HOME: homeInside })
       .withFolder(folder)
+      .withNetworkMode(network?.mode ?? 'none')
       .withEntrypoint(['/bin/sh', '-c', buildScript, line])
       .withHostConfig(limits === undefined ? unlimited : limited(limits, info));
     await container.start();
@@ -84,7 +84,8 @@ export async function containedBuild(build: ContainedBuild): Promise<BuildEnd> {
         ? undefined
         : `it exited with exit code ${code}${code === notFoundExitCode ? notFound(image) : ''}`;
     });
-    return { problem: await watch.until(failed), output: watch.output };
+    const end = { problem: await watch.until(failed), output: watch.output };
+    return (await network?.explain(end, watch.isTimedOut)) ?? end;
   } catch (error) {
     const reason = messageOf(error);
     if (engineStatus(error) === 400 && reason.includes('/bin/sh'))
@@ -92,9 +93,6 @@ export async function containedBuild(build: ContainedBuild): Promise<BuildEnd> {
     throw new LabError('engine', `A build could not be run in a container of ${image}: ${reason}`, {
       cause: error,
     });
-  } finally {
-    await removeLabelled(runId);
-    release();
   }
 }
 

@@ -1,16 +1,19 @@
-/** Builds the user's own project as its manifest says, without the limits that apply to graded submissions. */
+/** Builds the user's own project as its manifest says. Only a Dockerfile gets the limits of a graded submission. */
 import { hash } from 'node:crypto';
 import { cp, realpath, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { imageFor } from '../../cluster/image-for.ts';
 import { argvOf, projectFile, projectName, type Project } from '../../cluster/node-spec.ts';
 import type { Manifest } from '../../formats/manifest.ts';
-import type { BuildEnd } from '../build-watch.ts';
+import { imageLimits, type BuildEnd } from '../build-watch.ts';
 import type { BuiltNode, Runnable } from '../choose-cluster.ts';
 import { isGradedCopy } from '../../os/sandbox/sandbox.ts';
 import { LabError, messageOf, usage } from '../../support/lab-error.ts';
 import { makeFolder, makeFoldersWritable } from '../../support/make-folder.ts';
+import { FolderError, readFolder } from '../../support/read-folder.ts';
 import { reportProgress, type LogLine } from '../../support/report-progress.ts';
+import { isLeftOut } from './file-names.ts';
+import { submissionLimits } from './submission-limits.ts';
 import { isOwnFolder, labOutputIn, standInFor } from './own-folders.ts';
 import { buildImage, imageOf, lastLines, runBuild } from './run-build.ts';
 import { rememberSecretsIn } from '../../support/secrets.ts';
@@ -19,6 +22,7 @@ interface ProjectBuild {
   readonly logLine: LogLine;
   readonly signal: AbortSignal;
   readonly out: string | undefined;
+  readonly buildSeconds?: number | undefined;
 }
 
 /**
@@ -28,7 +32,7 @@ interface ProjectBuild {
 export async function buildProject(
   project: Project,
   cluster: BuiltNode['kind'],
-  { logLine, signal, out }: ProjectBuild,
+  { logLine, signal, out, buildSeconds }: ProjectBuild,
 ): Promise<Runnable> {
   const { folder, manifest } = project;
   const { command, dockerfile } = manifest;
@@ -53,10 +57,20 @@ export async function buildProject(
     await step(build, () => runBuild({ ...settings, line: build, cluster, image: manifest.buildImage }));
   if (dockerfile !== undefined && program.kind === 'image') {
     const leftOut = await labOutputIn(directory, out);
-    await step(dockerfile, () => buildImage({ ...settings, dockerfile, tag, leftOut }));
+    const limits = imageLimits(buildSeconds);
+    await warnIfRefused(directory, logLine);
+    await step(dockerfile, () => buildImage({ ...settings, limits, dockerfile, tag, leftOut }));
   }
   if (program.kind !== 'command' || cluster === 'process') return program;
   return { ...program, image: project.image ?? imageFor(program.argv[0]) };
+}
+
+/** This is no error, because the student may leave out what is too much, such as the output of other builds. */
+async function warnIfRefused(folder: string, logLine: LogLine): Promise<void> {
+  await readFolder(folder, submissionLimits, isLeftOut).catch((error: unknown) => {
+    if (error instanceof FolderError)
+      logLine(`As a submission, this folder would earn no points. ${error.message}`);
+  });
 }
 
 interface BuiltFolder {

@@ -12,6 +12,8 @@ export interface BuildOptions extends Omit<ClusterPreferences, 'logLine'> {
   readonly logLine?: LogLine | undefined;
   /** The folder for the lab's output, which is no part of a project even if it is inside. */
   readonly out?: string | undefined;
+  /** The time limit that a rubric gives a build. It applies to a Dockerfile. */
+  readonly buildSeconds?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -21,11 +23,11 @@ export async function buildRunnable(
   program: Exclude<NodeSpec['program'], { kind: 'course' }>,
   options: BuildOptions,
 ): Promise<BuiltNode> {
-  const { logLine = () => undefined, signal = new AbortController().signal, out } = options;
+  const { logLine = () => undefined, signal = new AbortController().signal, out, buildSeconds } = options;
   const preferences = { ...options, logLine };
   if (isYamlAdapter(spec.adapter))
     for (const line of describeAssumptions(await readStore(spec.adapter))) logLine(line);
   if (program.kind !== 'project') return chooseCluster(spec, program, preferences);
-  const built = await buildProject(program, clusterKindOf(spec), { logLine, signal, out });
+  const built = await buildProject(program, clusterKindOf(spec), { logLine, signal, out, buildSeconds });
   return chooseCluster(spec, built, preferences);
 }

@@ -2,6 +2,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { BuildWatch, type BuildEnd, type BuildLimits } from '../build-watch.ts';
 import type { BuiltNode } from '../choose-cluster.ts';
+import type { BuildReach } from '../docker/images/build-network.ts';
 import type { SubmissionImage } from '../docker/images/submission-image.ts';
 import { killGroup, processGroupOf } from '../../os/process-group.ts';
 import type { Sandbox } from '../../os/sandbox/sandbox.ts';
@@ -20,6 +21,8 @@ interface BuildCommand {
   readonly limits: BuildLimits | undefined;
   /** Replaces the usual sandbox of `directory`, if the build has limits and runs as a process. */
   readonly sandbox?: Sandbox | undefined;
+  /** What the build can reach, if it has limits and runs in a container. By default nothing. */
+  readonly reach?: BuildReach | undefined;
   readonly signal: AbortSignal;
 }
 

@@ -17,8 +17,8 @@ export function hasTriedNetwork(sandbox: ProcessTree): boolean {
   });
 }
 
-/** The table has a line of names and a line of values for each protocol. */
-function counterIn(table: string, protocol: string, name: string): number {
+/** The table of `/proc/net/snmp` has a line of names and a line of values for each protocol. */
+export function counterIn(table: string, protocol: string, name: string): number {
   const [names = [], values = []] = table
     .split('\n')
     .map((line) => line.split(' '))

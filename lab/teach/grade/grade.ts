@@ -5,7 +5,7 @@
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { strictSettings, type SandboxSettings } from '../../os/sandbox/sandbox.ts';
-import { sandboxedWorkFolder } from './submission/work-folder.ts';
+import { sandboxedWorkFolder, workFolderWith } from './submission/work-folder.ts';
 import { beginGrading } from './work/journal.ts';
 import { startLocalPool } from './work/local-pool.ts';
 import { announceSkips } from './announce-skips.ts';
@@ -39,15 +39,16 @@ export interface GradeOptions
  * @throws LabError if the outputs cannot be written, or the reference node fails on this machine
  */
 export async function grade(options: GradeOptions): Promise<readonly ReviewedGrade[]> {
-  const { submissions, rubric, out, workers, cluster, logLine } = options;
+  const { submissions, rubric, out, workers, cluster, logLine, sandbox = strictSettings } = options;
   const clock = await classClock(options.clock, options);
   await using cleanup = new AsyncDisposableStack();
   const decisions = await classDecisions(options);
   const gradedClass = { cluster, clock, rubric, submissions, decisions };
   const journal = await beginGrading(cleanup, out, gradedClass, logLine);
+  const work = await workFolderWith(join(out, 'work'), sandbox);
   const copies = submissions.some((submission) => runsHere(submission, options))
-    ? await sandboxedWorkFolder(out, options.sandbox ?? strictSettings, logLine)
-    : join(out, 'work');
+    ? await sandboxedWorkFolder(out, sandbox, logLine)
+    : work;
   const pool = cleanup.use(await createPool(options));
   const gradeOf = (submission: Submission): ReviewedGrade =>
     reviewedGrade({ ...gradedClass, out }, submission, journal.progressOf(submission));

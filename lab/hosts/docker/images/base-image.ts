@@ -13,7 +13,7 @@ import type Docker from 'dockerode';
 import { LabError, messageOf } from '../../../support/lab-error.ts';
 import { followImage } from './image-stream.ts';
 import pinnedImages from './pinned-images.json' with { type: 'json' };
-import { hasImage, pullImage, type ShowLine } from './pull-image.ts';
+import { hasImage, pullImage, requireImage, type ShowLine } from './pull-image.ts';
 
 const run = promisify(execFile);
 const rootBytesMax = 2 ** 30;
@@ -27,12 +27,26 @@ const levelsMax = 8;
  * @param whyNeeded the message of that error
  */
 export function requireWorkspace(whyNeeded: string, from: string = import.meta.dirname): string {
+  const workspace = workspaceAbove(from);
+  if (workspace === undefined) throw new LabError('image', whyNeeded);
+  return workspace;
+}
+
+function workspaceAbove(from: string): string | undefined {
   let directory = from;
   for (let level = 0; level < levelsMax; level++) {
     if (existsSync(join(directory, 'docker', 'node.Dockerfile'))) return directory;
     directory = dirname(directory);
   }
-  throw new LabError('image', whyNeeded);
+  return undefined;
+}
+
+/** Like `prepareBaseImage`, but also in an installed package, where the image can only be pulled. */
+export async function nodeImage(engine: Docker): Promise<string> {
+  const workspace = workspaceAbove(import.meta.dirname);
+  if (workspace !== undefined) return prepareBaseImage(engine, workspace);
+  await requireImage(engine, pulledBase);
+  return pulledBase;
 }
 
 /** Pulls or builds the base image if necessary, and returns its name. Rejects with `LabError('image')`. */

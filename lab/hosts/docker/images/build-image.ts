@@ -1,5 +1,6 @@
 import type Docker from 'dockerode';
 import { LabError, messageOf } from '../../../support/lab-error.ts';
+import { contextArchive } from './build-context.ts';
 import { followImage } from './image-stream.ts';
 
 export interface Build {
@@ -13,40 +14,43 @@ export interface Build {
   readonly buildArguments?: Readonly<Record<string, string>>;
 }
 
-/** Limits and monitoring for a Dockerfile that is not the lab's. */
+/** The network, limits and monitoring of a build. */
 export interface Supervision {
-  /** Undefined for the user's own Dockerfile, which has no limit and may use the network. */
-  readonly memoryBytes: number | undefined;
-  readonly onEvent: (event: unknown) => void;
+  readonly networkMode: string;
+  readonly memoryBytes?: number;
+  readonly onEvent?: (event: unknown) => void;
   readonly signal: AbortSignal;
 }
 
 /**
  * Builds an image with Docker's classic builder, which every container engine has. The Dockerfile's commands
- * run without a network, unless they are the user's own. Rejects with `LabError('image')`.
+ * run without a network, unless `supervision` names one. Rejects with `LabError('image')`.
  */
 export async function buildImage(engine: Docker, build: Build, supervision?: Supervision): Promise<void> {
   const memory = supervision?.memoryBytes;
-  const isOwn = supervision !== undefined && memory === undefined;
+  const context = contextArchive(build.context, [build.dockerfile, ...build.files]);
+  // The engine would wait for the rest of an archive that has failed.
+  const unreadable = new AbortController();
+  context.once('error', (error) => unreadable.abort(error));
+  const signal = AbortSignal.any([unreadable.signal, ...(supervision ? [supervision.signal] : [])]);
   try {
-    const stream = await engine.buildImage(
-      { context: build.context, src: [build.dockerfile, ...build.files] },
-      {
-        t: build.tag,
-        dockerfile: build.dockerfile,
-        buildargs: { ...build.buildArguments },
-        forcerm: true,
-        ...(isOwn ? {} : { networkmode: 'none' }),
-        ...(memory !== undefined && { memory, memswap: memory }),
-        ...(supervision && { abortSignal: supervision.signal }),
-      },
-    );
-    await followImage(engine, stream, supervision);
+    const stream = await engine.buildImage(context, {
+      t: build.tag,
+      dockerfile: build.dockerfile,
+      buildargs: { ...build.buildArguments },
+      forcerm: true,
+      networkmode: supervision?.networkMode ?? 'none',
+      ...(memory !== undefined && { memory, memswap: memory }),
+      abortSignal: signal,
+    });
+    await followImage(engine, stream, { ...supervision, signal });
   } catch (error) {
     throw new LabError(
       'image',
-      `The image ${build.tag} could not be built from ${build.dockerfile}: ${messageOf(error)}`,
+      `The image ${build.tag} could not be built from ${build.dockerfile}: ${messageOf(unreadable.signal.reason ?? error)}`,
       { cause: error },
     );
+  } finally {
+    context.destroy();
   }
 }

@@ -75,7 +75,7 @@ async function fromAlpine(engine: Docker): Promise<void> {
   try {
     await writeFile(join(context, 'Dockerfile'), dockerfile);
     const signal = AbortSignal.timeout(buildTimeoutMs);
-    const withNetwork = { memoryBytes: undefined, onEvent: () => undefined, signal };
+    const withNetwork = { networkMode: 'default', signal };
     await buildImage(engine, { tag, context, dockerfile: 'Dockerfile', files: [] }, withNetwork);
   } finally {
     await rm(context, { recursive: true });

@@ -1,29 +1,27 @@
-/**
- * Builds the image of a student's submission from its own Dockerfile, without a network and with resource
- * limits.
- */
-import { lstat, rm } from 'node:fs/promises';
-import { join, normalize, relative } from 'node:path';
-import { entriesUnder } from '../../../support/entries-under.ts';
+/** Builds the image of a Dockerfile. The user's own project gets the network and the limits of a graded submission. */
+import { join, normalize } from 'node:path';
 import type Docker from 'dockerode';
-import { messageOf } from '../../../support/lab-error.ts';
+import { LabError, messageOf } from '../../../support/lab-error.ts';
 import { BuildWatch, type BuildEnd, type BuildLimits } from '../../build-watch.ts';
 import type { DiskUse } from '../../../os/disk-bytes.ts';
-import { requireEngine } from '../engine.ts';
+import { requireEngine, whyNoEngine } from '../engine.ts';
+import { contextFiles, readSmallFile } from './build-context.ts';
 import { buildImage } from './build-image.ts';
+import { networkGuide, startBuildNetwork, type BuildReach } from './build-network.ts';
+import { engineDownloads } from './engine-downloads.ts';
 import { problemOf } from './image-stream.ts';
 import { hasImage } from './pull-image.ts';
 
-const ignoreFile = '.dockerignore';
-const ignoreFileBytesMax = 65_536;
-
 export interface SubmissionImage {
-  /** The folder with a copy of the submission. No running process may still be using it. */
+  /** The project's folder. If it is untrusted, no running process may still be using it. */
   readonly directory: string;
   readonly dockerfile: string;
   readonly tag: string;
-  /** Undefined for the user's own project. It is built with a network, even if its tag exists. */
-  readonly limits: BuildLimits | undefined;
+  /** Whether the tag is a digest of the folder, so that an existing image needs no build. */
+  readonly isTagOfContent?: boolean;
+  readonly limits: BuildLimits;
+  /** By default only the package registries. */
+  readonly reach?: BuildReach;
   /** Files and folders that are no part of the build's context, relative to `directory`. */
   readonly leftOut?: readonly string[];
   readonly signal: AbortSignal;
@@ -31,51 +29,63 @@ export interface SubmissionImage {
 
 /** Rejects with `LabError('engine')` if no container engine is available. */
 export async function buildSubmissionImage(image: SubmissionImage): Promise<BuildEnd> {
-  const { directory, dockerfile, tag, limits, leftOut = [], signal } = image;
-  const engine = await requireEngine();
-  if (limits !== undefined && (await hasImage(engine, tag))) return { problem: undefined, output: '' };
-  if (limits !== undefined) await dropOddIgnoreFile(directory);
+  const { directory, dockerfile, tag, limits, reach = 'registries', leftOut = [], signal } = image;
+  const engine = await engineFor(dockerfile);
+  if (image.isTagOfContent === true && (await hasImage(engine, tag)))
+    return { problem: undefined, output: '' };
   const name = normalize(dockerfile);
-  const files = (await filesIn(directory)).filter(
-    (file) => !leftOut.some((path) => file === path || file.startsWith(`${path}/`)),
-  );
+  const files = await contextFiles(directory, name, leftOut);
   if (!files.includes(name)) return { problem: `there is no file ${dockerfile} in the folder`, output: '' };
-  const step = limits && new BuildStep(engine, limits.processes);
-  using watch = new BuildWatch(limits, signal, step && (() => step.diskUse()));
+  const text = await readSmallFile(join(directory, name));
+  if (text === undefined)
+    return { problem: `${dockerfile} must be a file of at most 64 KiB, and no link`, output: '' };
+  const refusal = reach === 'open' ? undefined : await whyRefused(engine, text);
+  if (refusal !== undefined) return refused(refusal, '');
+
+  await using network = await startBuildNetwork(engine, reach);
+  const step = new BuildStep(engine, limits.processes);
+  const trigger = new AbortController();
+  using watch = new BuildWatch(limits, AbortSignal.any([signal, trigger.signal]), () => step.diskUse());
   const onEvent = (event: unknown): void => {
-    const text = textOf(event);
-    step?.read(text);
-    watch.write(text);
+    const printed = textOf(event);
+    step.read(printed);
+    watch.write(printed);
+    // The builder does not show the instructions that a base image has left for this build.
+    if (reach !== 'open' && /^# Executing \d+ build trigger/.test(printed)) trigger.abort();
   };
-  const problem = buildImage(
+  const building = buildImage(
     engine,
     { tag, context: directory, dockerfile: name, files: files.filter((file) => file !== name) },
-    { memoryBytes: limits?.memoryBytes, onEvent, signal: watch.over },
+    { networkMode: network.mode, memoryBytes: limits.memoryBytes, onEvent, signal: watch.over },
   ).then(() => undefined, messageOf);
-  return { problem: await watch.until(problem), output: watch.output };
+  const end = { problem: await watch.until(building), output: watch.output };
+  if (trigger.signal.aborted)
+    return refused('ONBUILD could download from any host. Choose a base image without it', end.output);
+  return signal.aborted ? end : await network.explain(end, watch.isTimedOut);
 }
 
-/**
- * Lists the files and symlinks in `directory`, without following symlinks. Omits pipes, sockets and names
- * that are not UTF-8, because they cannot be sent to the container engine.
- */
-async function filesIn(directory: string): Promise<string[]> {
-  const entries = await entriesUnder(directory);
-  return entries
-    .filter((entry) => entry.isFile() || entry.isSymbolicLink())
-    .map((entry) => relative(directory, join(entry.parentPath, entry.name)))
-    .filter((path) => !path.includes('\ufffd'));
+async function engineFor(dockerfile: string): Promise<Docker> {
+  const reason = await whyNoEngine();
+  if (reason === undefined) return requireEngine();
+  throw new LabError(
+    'engine',
+    `The node is built from ${dockerfile}, which needs a container engine. ${reason} Install or start Docker, and repeat the command.`,
+  );
 }
 
-/**
- * Deletes `.dockerignore` unless it is a small regular file. The file is untrusted, and is read on this
- * machine, outside any container.
- */
-async function dropOddIgnoreFile(directory: string): Promise<void> {
-  const path = join(directory, ignoreFile);
-  const file = await lstat(path).catch(() => undefined);
-  if (file === undefined || (file.isFile() && file.size <= ignoreFileBytesMax)) return;
-  await rm(path, { recursive: true, force: true });
+/** Returns why the engine may not fetch what the Dockerfile names, and the fix. */
+async function whyRefused(engine: Docker, dockerfile: string): Promise<string | undefined> {
+  const { urls, images } = engineDownloads(dockerfile);
+  if (urls[0] !== undefined)
+    return `ADD ${urls[0]} could download from any host. Put the file into the folder, and use COPY`;
+  for (const image of images)
+    if (!(await hasImage(engine, image).catch(() => false)))
+      return `the lab pulls images only from public registries, and this machine lacks ${image}. Name a public image in full, or pull this one first`;
+  return undefined;
+}
+
+function refused(why: string, output: string): BuildEnd {
+  return { problem: `${why} (${networkGuide})`, output, lackedNetwork: true };
 }
 
 function textOf(event: unknown): string {

@@ -15,7 +15,8 @@ import {
 } from '../../sources/raft-sources.ts';
 import { stageFiles } from './staging.ts';
 import { codeDigest } from './student-work.ts';
-import { submissionLimits, type ManifestProblem } from './submission.ts';
+import { submissionLimits } from '../../../hosts/project/submission-limits.ts';
+import type { ManifestProblem } from './submission.ts';
 
 interface CourseChoice {
   readonly directory: string;

@@ -10,7 +10,8 @@ import { readFolder } from '../../../support/read-folder.ts';
 import { findSubmissions } from './find-submissions.ts';
 import { missingManifest } from './select-node.ts';
 import { isLeftOut } from './read-submission.ts';
-import { submissionLimits, type Submission } from './submission.ts';
+import { submissionLimits } from '../../../hosts/project/submission-limits.ts';
+import type { Submission } from './submission.ts';
 
 let directory: string;
 beforeEach(async () => {

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { readFolder } from '../../../support/read-folder.ts';
 import { contentDigest } from './content-digest.ts';
 import { isClutter } from '../../../hosts/project/file-names.ts';
-import { submissionLimits } from './submission.ts';
+import { submissionLimits } from '../../../hosts/project/submission-limits.ts';
 
 /**
  * Returns whether two folders have the same files, ignoring a wrapper folder, file modes, and hidden or

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { readFolder } from '../../../support/read-folder.ts';
 import { contentDigest } from './content-digest.ts';
-import { submissionLimits } from './submission.ts';
+import { submissionLimits } from '../../../hosts/project/submission-limits.ts';
 import { classFolder, manifest, raftGo, skeletonGo, zipOf, type Files } from './testdata/class-folder.ts';
 
 const folder = classFolder();

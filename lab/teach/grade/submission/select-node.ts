@@ -21,7 +21,8 @@ import { chooseByContent } from './choose-by-content.ts';
 import type { Reading, SubmissionFiles } from './selection.ts';
 import { findStarterFiles, starterNode, type StarterFile } from './starter-node.ts';
 import { workIn } from './student-work.ts';
-import { submissionLimits, type ManifestProblem } from './submission.ts';
+import { submissionLimits } from '../../../hosts/project/submission-limits.ts';
+import type { ManifestProblem } from './submission.ts';
 import { unpack } from './unpack.ts';
 import { readVersions } from './versions.ts';
 

@@ -9,7 +9,7 @@ import { dirname, join } from 'node:path';
 import { makeFolder } from '../../../support/make-folder.ts';
 import { FolderError, type FolderEntry } from '../../../support/read-folder.ts';
 import { contentDigest } from './content-digest.ts';
-import { submissionLimits } from './submission.ts';
+import { submissionLimits } from '../../../hosts/project/submission-limits.ts';
 
 export interface StagedFile {
   readonly directory: string;

@@ -11,7 +11,7 @@ import { contentDigest } from './content-digest.ts';
 import type { SubmissionFiles } from './selection.ts';
 import { stageFiles, stageOnce } from './staging.ts';
 import { hasStarterExtension, starterLanguageOf } from './starter-files.ts';
-import { submissionLimits } from './submission.ts';
+import { submissionLimits } from '../../../hosts/project/submission-limits.ts';
 
 export interface StarterFile {
   readonly entry: FolderEntry;

@@ -11,7 +11,7 @@ import { readFolder } from '../../../support/read-folder.ts';
 import type { SubmissionFiles, SubmittedWork } from './selection.ts';
 import { formerStarterSources } from '../../../formats/migrate/submission.ts';
 import { isHandedOut } from './starter-files.ts';
-import { submissionLimits } from './submission.ts';
+import { submissionLimits } from '../../../hosts/project/submission-limits.ts';
 
 export async function workIn({ directory, digest, node }: SubmissionFiles): Promise<SubmittedWork> {
   const whole = (isUnchanged: boolean): SubmittedWork => ({ isUnchanged, main: digest, sources: new Set() });

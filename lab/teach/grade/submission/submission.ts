@@ -6,9 +6,6 @@ import * as z from 'zod';
 import { manifestSchema } from '../../../formats/manifest.ts';
 import type { Part } from '../rubric/rubric.ts';
 
-/** Room for a whole repository with its vendored libraries, but not for an archive that fills the disk. */
-export const submissionLimits = { entriesMax: 50_000, bytesMax: 2 ** 30 };
-
 const problemSchema = z.strictObject({
   problem: z.string(),
   /** `lab` if the student is not at fault. The submission then loses no points. */

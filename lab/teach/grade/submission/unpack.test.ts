@@ -4,7 +4,7 @@ import { expect, test } from '@jest/globals';
 import { testWithRawNames } from '../../../support/testing/test-with.ts';
 import { readFolder } from '../../../support/read-folder.ts';
 import { readClass } from './find-submissions.ts';
-import { submissionLimits } from './submission.ts';
+import { submissionLimits } from '../../../hosts/project/submission-limits.ts';
 import { classFolder, raftGo, selectedIn, zipOf } from './testdata/class-folder.ts';
 
 const folder = classFolder();

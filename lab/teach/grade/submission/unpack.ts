@@ -13,7 +13,7 @@ import { contentDigest } from './content-digest.ts';
 import { stemOf } from '../../../hosts/project/file-names.ts';
 import { withUsableNames } from './usable-names.ts';
 import { stageOnce } from './staging.ts';
-import { submissionLimits } from './submission.ts';
+import { submissionLimits } from '../../../hosts/project/submission-limits.ts';
 import { withRawNames } from './zip-names.ts';
 
 type Command = readonly [program: string, ...parameters: string[]];

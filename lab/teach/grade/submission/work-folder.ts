@@ -29,9 +29,15 @@ export async function sandboxedWorkFolder(
 ): Promise<string> {
   requireGradingSystem();
   const copies = isRoot() ? await accessibleWorkFolder(out, logLine) : resolve(out, 'work');
+  await workFolderWith(copies, settings);
+  if (settings.isConfined) await requireSandbox(copies);
+  return copies;
+}
+
+/** Creates a folder for copies, without checking that this machine can confine processes. Containers do not need that. */
+export async function workFolderWith(copies: string, settings: SandboxSettings): Promise<string> {
   await makeWorkFolder(copies);
   await saveSandboxSettings(copies, settings);
-  if (settings.isConfined) await requireSandbox(copies);
   return copies;
 }
 

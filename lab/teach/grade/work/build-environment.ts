@@ -61,7 +61,9 @@ export function whyNoSpace(folders: readonly string[]): string | undefined {
 }
 
 const unreachableRegistry =
-  /dial tcp|no such host|i\/o timeout|TLS handshake|toomanyrequests|connection (refused|reset)|Client\.Timeout|proxyconnect|Service Unavailable|ECONNRESET|ECONNREFUSED|EPIPE|socket hang up|no space left/i;
+  /dial tcp|no such host|i\/o timeout|TLS handshake|toomanyrequests|connection (refused|reset)|Client\.Timeout|proxyconnect|Service Unavailable|ECONNRESET|ECONNREFUSED|EPIPE|socket hang up|no space left|Get "https?:/i;
+/** The student's machine may have an image that no registry has, or one for another processor. */
+const missingImage = /pull access denied|no matching manifest/i;
 
 /**
  * Returns advice if an image build failed because of the container engine or its registry. `problem` is the
@@ -70,6 +72,9 @@ const unreachableRegistry =
 export function whyEngineFailed({ problem = '' }: BuildEnd): string | undefined {
   // If a Dockerfile step failed, the submission is at fault. Check for this first: the error message quotes
   // the step's command, which could match `unreachableRegistry` by accident.
-  if (problem.includes('returned a non-zero code') || !unreachableRegistry.test(problem)) return undefined;
+  if (problem.includes('returned a non-zero code')) return undefined;
+  if (missingImage.test(problem))
+    return `This machine lacks a base image: ${problem}. Unless the submission misspelled it, load that image and grade again.`;
+  if (!unreachableRegistry.test(problem)) return undefined;
   return `The container engine or its registry failed: ${problem}. Check both, or pull the base image beforehand, and grade again.`;
 }

@@ -24,7 +24,7 @@ import { LabError } from '../../../support/lab-error.ts';
 import { readFolder } from '../../../support/read-folder.ts';
 import { testWith } from '../../../support/testing/test-with.ts';
 import { contentDigest } from '../submission/content-digest.ts';
-import { submissionLimits } from '../submission/submission.ts';
+import { submissionLimits } from '../../../hosts/project/submission-limits.ts';
 import { inconclusiveOutcome } from './job-outcome.ts';
 import { prepare } from './prepare.ts';
 import type { Task } from './task.ts';

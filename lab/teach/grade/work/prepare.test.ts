@@ -62,6 +62,8 @@ test('a build that times out while the lab is starved of CPU is inconclusive', a
 test.each([
   ['Get "https://registry.example/v2/": dial tcp: lookup registry.example: no such host', true],
   ['socket hang up', true],
+  ['Get "https://registry.example/v2/": Forbidden', true],
+  ['pull access denied for my-base, repository does not exist', true],
   ['manifest for debian:nonsense not found', false],
   ["The command '/bin/sh -c echo no such host; false' returned a non-zero code: 1", false],
 ])('decides whether the machine is at fault for the image build error %s', (problem, isOfMachine) => {

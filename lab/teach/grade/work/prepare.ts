@@ -2,7 +2,9 @@ import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Manifest } from '../../../formats/manifest.ts';
-import { buildLimits, type BuildEnd } from '../../../hosts/build-watch.ts';
+import { buildLimits, imageLimits, type BuildEnd } from '../../../hosts/build-watch.ts';
+import type { BuildReach } from '../../../hosts/docker/images/build-network.ts';
+import { sandboxFor } from '../../../os/sandbox/sandbox.ts';
 import { startLoadMeter } from '../../../os/machine-load.ts';
 import { confirm, describeOverload } from '../../../support/overload.ts';
 import { readHelpers } from '../../sources/helper-files.ts';
@@ -38,6 +40,8 @@ import type { Task, TaskFolders } from './task.ts';
 import { prepareService } from './service-jobs.ts';
 
 const snapshotMethod = /^func\s*\(\w+ \*Raft\)\s*(?:handle)?Snapshot\(/m;
+
+const howToOpenNetwork = 'To let builds reach whatever this machine can, grade again with --build-network.';
 
 type PrepareTask = Extract<Task, { kind: 'prepare' }>;
 
@@ -119,7 +123,11 @@ async function buildCopy(
     const { problem, output, lackedNetwork } = end;
     await writeFile(logFile, output);
     if (problem === undefined) return undefined;
-    if (lackedNetwork === true) return machineFault(howToGetPackages, lastLines(output));
+    if (lackedNetwork === true)
+      return machineFault(
+        cluster === 'process' ? howToGetPackages : `${describe(problem)}. ${howToOpenNetwork}`,
+        lastLines(output),
+      );
     const goProblem = course === undefined ? undefined : whyGoFailed(output);
     const toolProblem = cluster === 'process' ? whyToolIsMissing(output, copy) : undefined;
     const machineProblem = goProblem ?? toolProblem ?? whyNoSpace([copy, tmpdir()]);
@@ -146,9 +154,10 @@ async function buildCopy(
   }
   if (build !== undefined) {
     const inImage = manifest.buildImage ?? image ?? (course === undefined ? undefined : goImage);
+    const reach = course === undefined ? await reachOf(copy) : undefined;
     end ??= await (cluster === 'process'
       ? buildInSandbox(build, copy, project, { limits, signal })
-      : runBuild({ line: build, directory: copy, cluster, image: inImage, limits, signal }));
+      : runBuild({ line: build, directory: copy, cluster, image: inImage, limits, reach, signal }));
     await makeFoldersWritable(copy);
     // The message omits the build command for a student's raft.go, because the lab generated that command and
     // it would not help the student.
@@ -159,12 +168,7 @@ async function buildCopy(
   const built = await ownImage(task, copy, signal);
   const engineProblem = built && whyEngineFailed(built);
   if (engineProblem !== undefined) return inconclusiveOutcome('build', engineProblem);
-  const failure =
-    built &&
-    (await failureOf(
-      built,
-      (problem) => `Its image does not build (builds have no network access): ${problem}`,
-    ));
+  const failure = built && (await failureOf(built, (problem) => `Its image does not build: ${problem}`));
   if (failure !== undefined) return failure;
   const started = await tryCommand(task, copy);
   if (started.verdict !== 'pass' || course === undefined) return started;
@@ -202,10 +206,15 @@ export async function ownImage(
     directory: copy,
     dockerfile: manifest.dockerfile,
     tag: imageOf(digest),
-    // An image gets twice the build time limit, because the base image may have to be pulled first.
-    limits: { ...buildLimits, timeMs: 2 * buildSeconds * 1_000 },
+    isTagOfContent: true,
+    limits: imageLimits(buildSeconds),
+    reach: await reachOf(copy),
     signal,
   });
+}
+
+async function reachOf(copy: string): Promise<BuildReach> {
+  return (await sandboxFor(copy)).buildsHaveNetwork ? 'open' : 'registries';
 }
 
 /** Checks that the submission's node can be started. */
