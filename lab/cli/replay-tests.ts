@@ -1,9 +1,13 @@
 /** `raft-lab replay` for a reproducer that names tests of `verify`. */
+import { existsSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
 import { Command, CommanderError } from 'commander';
 import { parseArgsStringToArgv } from 'string-argv';
+import type { NodeSpec } from '../cluster/node-spec.ts';
 import { namesNode, recordedNode, recordedNotice } from '../prepare/recorded-node.ts';
 import type { SavedTests } from '../results/run-store/saved-test.ts';
 import { usage } from '../support/lab-error.ts';
+import { interruptSignal } from './interrupt.ts';
 import { logLine } from './log-line.ts';
 import type { ExpectedFailuresOptions, RunFlags } from './run-options.ts';
 import { verifyNode } from './verify-node.ts';
@@ -35,7 +39,17 @@ export async function replayTests(
     ...(expectedFailures !== undefined && { expectedFailures }),
     ...(updateExpectedFailures === true && { updateExpectedFailures }),
   };
-  return await verifyNode(() => Promise.resolve(spec), { ...selected, ...own, ...expected });
+  return await verifyNode(() => confinedIfGraded(file, spec), { ...selected, ...own, ...expected });
+}
+
+/** A reproducer in the folder of the grades is about a student's code. */
+async function confinedIfGraded(file: string, spec: NodeSpec): Promise<NodeSpec> {
+  const submissions = resolve(file, '../../..');
+  const out = resolve(submissions, '..');
+  if (basename(submissions) !== 'submissions' || !existsSync(join(out, 'journal.jsonl'))) return spec;
+  const { confinedNode } = await import('../teach/grade/confined-replay.ts');
+  using interrupt = interruptSignal('stopping');
+  return await confinedNode(spec, { out, logLine, signal: interrupt.signal });
 }
 
 /** The file may come from someone else, so it may only select tests. */

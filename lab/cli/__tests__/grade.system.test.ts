@@ -21,7 +21,11 @@ const classOf: Readonly<Record<string, unknown>> = {
   dead: { name: 'Dead', command: [node, join(doctorNodes, 'ends-at-once.mjs')] },
   good: { name: 'Good', reference: true },
   lost: { name: 'Lost', command: './nothing-here' },
-  unbuilt: { name: 'Unbuilt', command: './node', build: 'echo node.c:1: no such header >&2; exit 2' },
+  unbuilt: {
+    name: 'Unbuilt',
+    command: './node',
+    build: 'echo node.c:1: no such header for $USER >&2; exit 2',
+  },
   unlike: { name: 'Unlike', mutant: 'gremlin' },
 };
 const rubric = `version: 1
@@ -143,7 +147,8 @@ describe('grading a class', () => {
   });
 
   test.each([
-    ['unbuilt', /no such header/],
+    // Only the sandbox has this user.
+    ['unbuilt', /no such header for student/],
     ['dead', /starts/],
     ['unlike', /gremlin/],
   ])('gives %s a command that shows the failure again', async (id, failure) => {

@@ -80,7 +80,12 @@ export function withGrants(sandbox: Sandbox, grants: Grants): Sandbox {
 }
 
 function settingsBeside(copy: string): Promise<SandboxSettings | undefined> {
-  return readFile(join(dirname(resolve(copy)), settingsFile), 'utf8').then(
+  return settingsIn(dirname(resolve(copy)));
+}
+
+/** Reads what `saveSandboxSettings` has saved. */
+export function settingsIn(copies: string): Promise<SandboxSettings | undefined> {
+  return readFile(join(copies, settingsFile), 'utf8').then(
     (text) => settingsSchema.parse(JSON.parse(text)),
     () => undefined,
   );

@@ -30,11 +30,7 @@ export function replayCommands(
   const course = 'problem' in manifest ? undefined : manifest.course;
   const own = service === undefined || course === undefined ? undefined : join('..', serviceFolders[service]);
   const folder = shellWord(join(directory, course ?? '', own ?? ''));
-  // A build changes its folder, and the submission would then count as a new version.
-  const [copy, place] =
-    'build' in manifest
-      ? [`copy=$(mktemp -d) && cp -R ${folder}/. "$copy" && `, '"$copy"']
-      : ['', course === undefined || own !== undefined ? folder : `--course ${folder}`];
+  const place = course === undefined || own !== undefined ? folder : `--course ${folder}`;
   const reproducers: Record<string, string> = {};
   const of = (flags: string): string => {
     const tests = flags.replaceAll(nodeFlag, '');
@@ -43,7 +39,7 @@ export function replayCommands(
     reproducers[file] = tests;
     const usual = cluster === 'docker' && own === undefined && !given.includes(' --cluster ');
     const node = `${given.includes(' --course ') ? '' : ` ${place}`}${given}${usual ? ' --cluster docker' : ''}`;
-    return `${copy}${replayCommand(join(out, file))}${node}`;
+    return `${replayCommand(join(out, file))}${node}`;
   };
   const first = own === undefined ? '--stage api --keep-going' : '--keep-going';
   return { of, start: () => ('problem' in manifest ? undefined : of(first)), reproducers };
