@@ -5,6 +5,7 @@ import { courseRubric, defaultRubric, readRubric } from '../../lab/teach/grade/r
 import { rubricFileSchema } from '../../lab/teach/grade/rubric/rubric-file.ts';
 import { describeCalculation } from '../../lab/teach/grade/score/calculation.ts';
 import { manifestSchema } from '../../lab/formats/manifest.ts';
+import { packageRegistries } from '../../lab/hosts/docker/images/package-registries.ts';
 import { fencesIn, readPage } from './testing/markdown.ts';
 
 const page = readPage('reference/grading.md');
@@ -17,6 +18,10 @@ test('the example raft-lab.json is valid, and every field is documented', () => 
   for (const { text } of fences('json'))
     expect(manifestSchema.safeParse(JSON.parse(text))).toHaveProperty('success', true);
   for (const field of Object.keys(manifestSchema.shape)) expect(page).toContain(`\`${field}\``);
+});
+
+test('every host that a build can reach is documented', () => {
+  for (const host of packageRegistries) expect(readPage('reference/dockerfile.md')).toContain(`\`${host}\``);
 });
 
 const isOverrides = ({ text }: { readonly text: string }): boolean => text.startsWith('submissions:');

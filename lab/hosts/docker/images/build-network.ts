@@ -140,7 +140,10 @@ class Downloads implements Disposable {
   constructor(relay: Duplex) {
     this.#relay = relay.on('error', () => undefined);
     createServer({ settings: { maxConcurrentStreams: connectionsMax } })
-      .on('stream', (stream, headers) => void this.#forward(stream as ServerHttp2Stream, headers[':authority'] ?? ''))
+      .on(
+        'stream',
+        (stream, headers) => void this.#forward(stream as ServerHttp2Stream, headers[':authority'] ?? ''),
+      )
       .emit('connection', this.#relay);
   }
 
