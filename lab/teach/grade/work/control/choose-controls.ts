@@ -23,7 +23,7 @@ export async function chooseControls(
   if (cluster === 'docker')
     return starter !== undefined && (await hasImagesOf(starter, manifest, folder))
       ? [starterControl(starter)]
-      : [containerControl(manifest)];
+      : [await containerControl(manifest)];
   if (starter === undefined) return [await programControl(manifest, folder)];
   const { language } = starter;
   return [
@@ -53,13 +53,21 @@ function starterControl({ folder: own, manifest, language }: Starter): ControlSu
   };
 }
 
-/** The toolchain is in the submission's own images, so the machine provides only the engine and the folder. */
-function containerControl({ build, buildImage }: Manifest): ControlSubmission {
+/**
+ * The toolchain is in the submission's own images, so the machine provides only the engine and the folder. The
+ * reference node cannot serve, because an installed package cannot build its image.
+ */
+async function containerControl({ build, buildImage }: Manifest): Promise<ControlSubmission> {
+  const { requireEngine } = await import('../../../../hosts/docker/engine.ts');
+  const { nodeImage } = await import('../../../../hosts/docker/images/base-image.ts');
+  const prints = 'the control has started';
+  const dockerfile = `FROM ${await nodeImage(await requireEngine())}\nRUN echo ${prints} >/line\nCMD ["cat", "/line"]\n`;
   const runsFromCopy = { build: 'echo exit >program && chmod +x program && ./program', buildImage };
   return {
-    name: 'the reference node in a container',
-    manifest: { name: 'control', reference: true, ...(build !== undefined && runsFromCopy) },
-    write: () => undefined,
+    name: 'a Dockerfile that prints a line',
+    manifest: { name: 'control', dockerfile: 'Dockerfile', ...(build !== undefined && runsFromCopy) },
+    prints,
+    write: (folder) => writeFileSync(join(folder, 'Dockerfile'), dockerfile),
   };
 }
 
