@@ -47,7 +47,7 @@ async function confinedIfGraded(file: string, spec: NodeSpec): Promise<NodeSpec>
   const submissions = resolve(file, '../../..');
   const out = resolve(submissions, '..');
   if (basename(submissions) !== 'submissions' || !existsSync(join(out, 'journal.jsonl'))) return spec;
-  const { confinedNode } = await import('../teach/grade/confined-replay.ts');
+  const { confinedNode } = await import('../teach/index.ts');
   using interrupt = interruptSignal('stopping');
   return await confinedNode(spec, { out, logLine, signal: interrupt.signal });
 }

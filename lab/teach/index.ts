@@ -5,6 +5,7 @@ import type { BuildOptions } from '../hosts/project/build-runnable.ts';
 import type { Simulator } from '../sim/index.ts';
 import type { SuiteTests } from '../stages/suite.ts';
 import type { Simulate } from '../stages/testbed/node-kind.ts';
+import type * as replay from './grade/confined-replay.ts';
 import type * as laterLab from './stages/later-lab.ts';
 import type { StageGroups } from '../stages/run-stages.ts';
 import type { Testbed } from '../stages/testbed/testbed.ts';
@@ -23,6 +24,9 @@ export const simulateCourse: Simulate<Simulator> = async (...args) =>
 
 export const simulateGuest: Simulate<Simulator> = async (...args) =>
   (await import('./stages/simulate-guest.ts')).simulateGuest(...args);
+
+export const confinedNode: typeof replay.confinedNode = async (...args) =>
+  (await import('./grade/confined-replay.ts')).confinedNode(...args);
 
 /** The Go tests that come with a course's code. */
 export const courseTests: SuiteTests = {

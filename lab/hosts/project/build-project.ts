@@ -59,7 +59,7 @@ export async function buildProject(
     const leftOut = await labOutputIn(directory, out);
     const limits = imageLimits(buildSeconds);
     await warnIfRefused(directory, logLine);
-    await step(dockerfile, () => buildImage({ ...settings, limits, dockerfile, tag, leftOut }));
+    await step(dockerfile, () => buildImage({ ...settings, limits, dockerfile, tag }, leftOut));
   }
   if (program.kind !== 'command' || cluster === 'process') return program;
   return { ...program, image: project.image ?? imageFor(program.argv[0]) };

@@ -8,6 +8,7 @@ import { killGroup, processGroupOf } from '../../os/process-group.ts';
 import type { Sandbox } from '../../os/sandbox/sandbox.ts';
 import { Watchdog } from '../../os/watchdog/watchdog.ts';
 import { captureOutput } from './capture-output.ts';
+import { isLeftOut } from './file-names.ts';
 import { limitedCommand, problemOf } from './limited-command.ts';
 
 interface BuildCommand {
@@ -37,8 +38,19 @@ export async function runBuild(build: BuildCommand): Promise<BuildEnd> {
     : limitedCommand(line, sandbox ?? directory, limits, signal);
 }
 
-export async function buildImage(image: SubmissionImage): Promise<BuildEnd> {
-  return (await import('../docker/images/submission-image.ts')).buildSubmissionImage(image);
+/**
+ * Builds a Dockerfile, from the files that grading would copy.
+ * @param leftOut further files and folders to omit, relative to the project's folder
+ */
+export async function buildImage(
+  image: Omit<SubmissionImage, 'isLeftOut'>,
+  leftOut: readonly string[] = [],
+): Promise<BuildEnd> {
+  return (await import('../docker/images/submission-image.ts')).buildSubmissionImage({
+    ...image,
+    isLeftOut: (file) =>
+      file.split('/').some(isLeftOut) || leftOut.some((path) => `${file}/`.startsWith(`${path}/`)),
+  });
 }
 
 /** Returns the tag of the image that the lab builds from a Dockerfile. */

@@ -1,19 +1,19 @@
 /** Keeps a submission in its sandbox when the instructor replays one of its failures. */
 import { basename, dirname, join, resolve } from 'node:path';
 import { projectName, type NodeSpec, type Project } from '../../cluster/node-spec.ts';
-import { buildLimits } from '../../hosts/build-watch.ts';
-import { clusterKindOf } from '../../hosts/choose-cluster.ts';
 import { isLeftOut } from '../../hosts/project/file-names.ts';
 import { submissionLimits } from '../../hosts/project/submission-limits.ts';
 import { settingsIn, strictSettings, type SandboxSettings } from '../../os/sandbox/sandbox.ts';
 import { LabError, messageOf, usage } from '../../support/lab-error.ts';
 import { readFolder } from '../../support/read-folder.ts';
 import { reportProgress, type LogLine } from '../../support/report-progress.ts';
-import { gradedSoFar } from './class-rubric.ts';
 import { contentDigest } from './submission/content-digest.ts';
 import { sandboxedWorkFolder, workFolderWith } from './submission/work-folder.ts';
-import { nodeUnderTest } from './work/node-under-test.ts';
+import { clusterOf, nodeUnderTest } from './work/node-under-test.ts';
 import { prepare } from './work/prepare.ts';
+
+/** The most that a rubric can allow. The instructor is watching, and can interrupt the build. */
+const buildSeconds = 3_600;
 
 interface Replay {
   /** The folder of the grades. */
@@ -37,7 +37,8 @@ export async function confinedNode(spec: NodeSpec, replay: Replay): Promise<Node
 
 async function confinedProject(spec: NodeSpec, project: Project, replay: Replay): Promise<NodeSpec> {
   const { out, logLine, signal } = replay;
-  const cluster = clusterKindOf(spec);
+  const preferred = spec.cluster === 'docker' ? 'docker' : 'process';
+  const cluster = clusterOf(project.manifest, preferred) ?? preferred;
   const work = join(out, 'work');
   const settings = (await settingsIn(work)) ?? { ...strictSettings, privatePaths: [resolve('.'), out] };
   const copies = await (cluster === 'docker'
@@ -56,7 +57,6 @@ async function confinedProject(spec: NodeSpec, project: Project, replay: Replay)
     manifest: project.manifest,
   };
   const copy = join(copies, `replay-${submission.digest}`);
-  const buildSeconds = (await gradedSoFar(out)).outline?.rubric.buildSeconds ?? buildLimits.timeMs / 1_000;
   const task = { kind: 'prepare', log: `${basename(copy)}.log`, submission, cluster, buildSeconds } as const;
   const outcome = await prepare(task, { source, copy, outputs: copies }, signal);
   if (signal.aborted) throw new LabError('interrupted', 'interrupted during the build');

@@ -7,7 +7,6 @@ import { pipeline } from 'node:stream/promises';
 import dockerignoreModule from '@balena/dockerignore';
 import { pack, type Pack } from 'tar-stream';
 import { entriesUnder } from '../../../support/entries-under.ts';
-import { isLeftOut } from '../../project/file-names.ts';
 
 /** The package exports the function itself, but its types declare a default export. */
 const dockerignore = dockerignoreModule as unknown as typeof dockerignoreModule.default;
@@ -21,14 +20,13 @@ export async function readSmallFile(path: string): Promise<string | undefined> {
 }
 
 /**
- * Lists the files and symlinks in `directory`, without following symlinks. Omits what is no part of a submission, and
+ * Lists the files and symlinks in `directory`, without following symlinks. Omits what .dockerignore lists, and
  * what cannot be sent to the engine: pipes, sockets and names that are not UTF-8.
- * @param leftOut further files and folders to omit
  */
 export async function contextFiles(
   directory: string,
   dockerfile: string,
-  leftOut: readonly string[],
+  isLeftOut: (path: string) => boolean,
 ): Promise<string[]> {
   const rules = dockerignore({ ignorecase: false }).add(
     (await readSmallFile(join(directory, '.dockerignore'))) ?? '',
@@ -36,8 +34,7 @@ export async function contextFiles(
   return (await entriesUnder(directory))
     .filter((entry) => entry.isFile() || entry.isSymbolicLink())
     .map((entry) => relative(directory, join(entry.parentPath, entry.name)))
-    .filter((file) => !file.includes('\ufffd') && !file.split('/').some(isLeftOut))
-    .filter((file) => !leftOut.some((path) => file === path || file.startsWith(`${path}/`)))
+    .filter((file) => !file.includes('\ufffd') && !isLeftOut(file))
     // Many a .dockerignore lists the Dockerfile, which the engine needs anyway.
     .filter((file) => file === dockerfile || !rules.ignores(file));
 }

@@ -45,10 +45,11 @@ export async function buildImage(engine: Docker, build: Build, supervision?: Sup
     });
     await followImage(engine, stream, { ...supervision, signal });
   } catch (error) {
+    const cause: unknown = unreadable.signal.reason ?? error;
     throw new LabError(
       'image',
-      `The image ${build.tag} could not be built from ${build.dockerfile}: ${messageOf(unreadable.signal.reason ?? error)}`,
-      { cause: error },
+      `The image ${build.tag} could not be built from ${build.dockerfile}: ${messageOf(cause)}`,
+      { cause },
     );
   } finally {
     context.destroy();

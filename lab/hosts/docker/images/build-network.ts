@@ -9,7 +9,6 @@ import type Docker from 'dockerode';
 import { counterIn } from '../../../os/sandbox/has-tried-network.ts';
 import { LabError, messageOf } from '../../../support/lab-error.ts';
 import type { BuildEnd } from '../../build-watch.ts';
-import { someNames } from '../../project/file-names.ts';
 import { execute } from '../container-exec.ts';
 import { attachInput, labelsOf } from '../engine.ts';
 import { LabContainer } from '../lab-container.ts';
@@ -29,7 +28,7 @@ export interface BuildNetwork extends AsyncDisposable {
 
 export const networkGuide = 'docs/reference/dockerfile.md#dependencies';
 const connectionsMax = 256;
-const namesMax = 20;
+const namesMax = 5;
 const namesFile = '/tmp/names';
 const hostName = 'build';
 const hosts = packageRegistries.map((host, at) => ({ host, ipAddress: `127.0.1.${at + 1}` }));
@@ -104,7 +103,7 @@ export async function startBuildNetwork(engine: Docker, reach: BuildReach): Prom
     const repair = "Check this machine's connection, or its https_proxy, and try again";
     if (downloads.failure !== undefined) return `This machine cannot reach ${downloads.failure}. ${repair}`;
     if (reach === 'registries' && (names.length > 0 || counterIn(stdout, 'Ip:', 'OutNoRoutes') > 0))
-      return `It tried to reach ${someNames(names) || 'an address'}, but a build reaches only the public package registries. Take what it needs from one of those, or put it into the folder (${networkGuide})`;
+      return `It tried to reach ${names.join(', ') || 'an address'}, but a build reaches only the public package registries. Take what it needs from one of those, or put it into the folder (${networkGuide})`;
     if (reach === 'registries' && !downloads.hasBegun) return undefined;
     if (isTimedOut && downloads.hasBegun) return `Its downloads may have been too slow. ${repair}`;
     return failedDownload.test(printed.slice(-2_000))

@@ -2,6 +2,7 @@
 import { join, normalize } from 'node:path';
 import type Docker from 'dockerode';
 import { LabError, messageOf } from '../../../support/lab-error.ts';
+import { withoutColours } from '../../../support/without-colours.ts';
 import { BuildWatch, type BuildEnd, type BuildLimits } from '../../build-watch.ts';
 import type { DiskUse } from '../../../os/disk-bytes.ts';
 import { requireEngine, whyNoEngine } from '../engine.ts';
@@ -22,19 +23,19 @@ export interface SubmissionImage {
   readonly limits: BuildLimits;
   /** By default only the package registries. */
   readonly reach?: BuildReach;
-  /** Files and folders that are no part of the build's context, relative to `directory`. */
-  readonly leftOut?: readonly string[];
+  /** Whether a file is no part of the build's context. Its path is relative to `directory`. */
+  readonly isLeftOut?: (path: string) => boolean;
   readonly signal: AbortSignal;
 }
 
 /** Rejects with `LabError('engine')` if no container engine is available. */
 export async function buildSubmissionImage(image: SubmissionImage): Promise<BuildEnd> {
-  const { directory, dockerfile, tag, limits, reach = 'registries', leftOut = [], signal } = image;
+  const { directory, dockerfile, tag, limits, reach = 'registries', isLeftOut = () => false, signal } = image;
   const engine = await engineFor(dockerfile);
   if (image.isTagOfContent === true && (await hasImage(engine, tag)))
     return { problem: undefined, output: '' };
   const name = normalize(dockerfile);
-  const files = await contextFiles(directory, name, leftOut);
+  const files = await contextFiles(directory, name, isLeftOut);
   if (!files.includes(name)) return { problem: `there is no file ${dockerfile} in the folder`, output: '' };
   const text = await readSmallFile(join(directory, name));
   if (text === undefined)
@@ -49,7 +50,7 @@ export async function buildSubmissionImage(image: SubmissionImage): Promise<Buil
   const onEvent = (event: unknown): void => {
     const printed = textOf(event);
     step.read(printed);
-    watch.write(printed);
+    watch.write(withoutColours(printed));
     // The builder does not show the instructions that a base image has left for this build.
     if (reach !== 'open' && /^# Executing \d+ build trigger/.test(printed)) trigger.abort();
   };
@@ -57,7 +58,10 @@ export async function buildSubmissionImage(image: SubmissionImage): Promise<Buil
     engine,
     { tag, context: directory, dockerfile: name, files: files.filter((file) => file !== name) },
     { networkMode: network.mode, memoryBytes: limits.memoryBytes, onEvent, signal: watch.over },
-  ).then(() => undefined, messageOf);
+  ).then(
+    () => undefined,
+    (error: unknown) => messageOf(error instanceof LabError ? error.cause : error),
+  );
   const end = { problem: await watch.until(building), output: watch.output };
   if (trigger.signal.aborted)
     return refused('ONBUILD could download from any host. Choose a base image without it', end.output);
