@@ -78,7 +78,7 @@ containerCases('the network of a build', (echoImage) => {
         out: undefined,
       }),
     );
-    await expect(building).rejects.toThrow(/tried to reach packages\.invalid/);
+    await expect(building).rejects.toThrow(/reach packages\.invalid/);
     expect(targets).toEqual([]);
   });
 

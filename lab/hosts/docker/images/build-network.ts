@@ -9,7 +9,7 @@ import type Docker from 'dockerode';
 import { counterIn } from '../../../os/sandbox/has-tried-network.ts';
 import { LabError, messageOf } from '../../../support/lab-error.ts';
 import type { BuildEnd } from '../../build-watch.ts';
-import { execute } from '../container-exec.ts';
+import { containerExec } from '../container-exec.ts';
 import { attachInput, labelsOf } from '../engine.ts';
 import { LabContainer } from '../lab-container.ts';
 import { nodeImage } from './base-image.ts';
@@ -31,6 +31,8 @@ const connectionsMax = 256;
 const namesMax = 5;
 const namesFile = '/tmp/names';
 const hostName = 'build';
+/** Only ends a hang. */
+const readTimeoutMs = 60_000;
 const hosts = packageRegistries.map((host, at) => ({ host, ipAddress: `127.0.1.${at + 1}` }));
 
 /** The relay is also the name server. That knows no name, and notes those whose address was asked for. */
@@ -98,7 +100,10 @@ export async function startBuildNetwork(engine: Docker, reach: BuildReach): Prom
     { output: printed }: BuildEnd,
     isTimedOut: boolean,
   ): Promise<string | undefined> => {
-    const { stdout } = await execute(engine, holder, ['cat', '/proc/net/snmp', namesFile]).catch(broken);
+    const { stdout } = await containerExec(engine, () => holder)(
+      ['cat', '/proc/net/snmp', namesFile],
+      readTimeoutMs,
+    ).catch(broken);
     const names = (stdout.split('\n').at(-1) ?? '').split(' ').filter((name) => name !== '');
     const repair = "Check this machine's connection, or its https_proxy, and try again";
     if (downloads.failure !== undefined) return `This machine cannot reach ${downloads.failure}. ${repair}`;
