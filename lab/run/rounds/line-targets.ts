@@ -7,6 +7,10 @@ interface ClusterView {
   /** The nodes that may lead. */
   readonly leaders: () => readonly NodeId[];
   readonly isCut: (from: NodeId, to: NodeId) => boolean;
+  /** The current leader, if the node's status says that it follows that leader. */
+  readonly followedBy: (node: NodeId) => NodeId | undefined;
+  /** Whether a node that would forward has had the time to find its leader. */
+  readonly isSettled: () => boolean;
 }
 
 /**
@@ -36,12 +40,21 @@ export class LineTargets {
     return [...new Set([...unserved, ...unserved.flatMap((node) => this.#leadersOf(node))])];
   }
 
-  /** @param isSettled whether a node that would forward has had the time to find its leader */
-  see(node: NodeId, outcome: ClientOutcome, isSettled: boolean): void {
-    if (outcome.type === 'ok') this.served.add(node);
-    if (outcome.type !== 'fail' || !outcome.error.startsWith('503 not-leader')) return;
-    const leader = outcome.leader ?? undefined;
-    if (leader !== undefined || isSettled) this.#redirects.set(node, leader);
+  /** Returns the function that takes the outcome of an attempt which begins now. */
+  attemptAt(node: NodeId): (outcome: ClientOutcome) => void {
+    const followed = this.#view.followedBy(node);
+    return (outcome) => {
+      if (outcome.type === 'ok') this.served.add(node);
+      if (outcome.type !== 'fail') return;
+      if (outcome.error.startsWith('503 not-leader')) {
+        const leader = outcome.leader ?? undefined;
+        if (leader !== undefined || this.#view.isSettled()) this.#redirects.set(node, leader);
+      } else if (outcome.error.startsWith('503 no-leader')) {
+        // A node that refuses although it has followed the leader all the time does not forward either.
+        if (followed !== undefined && followed === this.#view.followedBy(node))
+          this.#redirects.set(node, followed);
+      }
+    };
   }
 
   #leadersOf(node: NodeId): NodeId[] {

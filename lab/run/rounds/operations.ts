@@ -99,6 +99,8 @@ export class RoundOperations {
       named: () => names.resolve(operation.at),
       leaders: () => (observer.leader === null ? names.voters : [observer.leader]),
       isCut: (from, to) => this.#faults.isCut(from, to),
+      followedBy: (node) => this.#followedBy(node),
+      isSettled: () => waitedMs() > timeoutMs,
     });
     const { served } = targets;
     const isDone = (): boolean => {
@@ -121,10 +123,7 @@ export class RoundOperations {
       const getsRequest = (node: NodeId): boolean => !isRacing || controller.state(node) !== 'paused';
       const chosen = isForLeader ? names.resolve('leader').filter((node) => !served.has(node)) : targets.next;
       for (const node of goesToAll ? names.voters.filter(getsRequest) : chosen)
-        this.#start(operation, node, batch, {
-          minTimeoutMs,
-          onEnd: (outcome) => targets.see(node, outcome, waitedMs() > timeoutMs),
-        });
+        this.#start(operation, node, batch, { minTimeoutMs, onEnd: targets.attemptAt(node) });
       // A new leader without a no-op entry serves reads only after a write.
       if (isOverdue && operation.f === 'read' && leader !== null)
         this.#start({ f: 'write', at: leader }, leader, batch);
@@ -140,10 +139,20 @@ export class RoundOperations {
     if (isBypassed())
       return missed(`other nodes served the ${operation.f}, but the leader ${observer.leader} did not`);
     if (hasTimedOut) this.timeouts = timeouts + 1;
-    const where = isForLeader || served.size === 0 ? '' : ` at ${targets.unserved.join(', ')}`;
-    return (hasTimedOut ? stalled : missed)(
-      `no ${operation.f} succeeded${where} in ${Math.round(waitedMs() / 1_000)} s`,
-    );
+    const lacking = isForLeader ? `the leader ${observer.leader}` : targets.unserved.join(', ');
+    const result =
+      served.size > 0
+        ? `the ${operation.f} succeeded at ${[...served].join(', ')}, but not at ${lacking}`
+        : `no ${operation.f} succeeded${isForLeader ? '' : ` at ${lacking}`}`;
+    return (hasTimedOut ? stalled : missed)(`${result} in ${Math.round(waitedMs() / 1_000)} s`);
+  }
+
+  /** A store's `no-leader` can have other causes than its design, so its status is not consulted. */
+  #followedBy(node: NodeId): NodeId | undefined {
+    const { observer, guarantees } = this.#context;
+    const { leader } = observer;
+    if (!guarantees.forwardsOrRedirects || leader === null || leader === node) return undefined;
+    return observer.status(node)?.leader === leader ? leader : undefined;
   }
 
   /**
