@@ -195,7 +195,7 @@ pack: build ## write tarballs to .cache/packs: the complete raft-lab, and the pa
 .PHONY: version
 version: ## set the version of all packages; VERSION=
 	@node tools/set-version.mjs '$(VERSION)'
-	npm install --package-lock-only --workspaces --include-workspace-root --no-audit --no-fund --loglevel=error
+	npm install --package-lock-only --workspaces --include-workspace-root $(NPM_FLAGS)
 
 .PHONY: checker-branch
 checker-branch: pack ## add a commit to the branch porcupine-ts, which installs only the checker; push it together with main
@@ -208,9 +208,11 @@ package-branch: pack ## add a commit to the branch package, which installs the l
 # A stamp contains this checksum, and is out of date if it has another one.
 INSTALL_ID := $(shell tools/install-id.sh)
 .PHONY: $(shell grep -sLxF '$(INSTALL_ID)' $(RUNTIME) $(BROWSER) $(TOOLS))
+# `npm pack` calls make, and passes its own flags on in the environment. Its --dry-run must not reach an install.
+NPM_FLAGS := --ignore-scripts --no-dry-run --no-audit --no-fund --loglevel=error
 # A fresh checkout installs exactly the lock file (npm ci). An existing one installs only the changes, and
 # keeps the packages of the workspaces that are not named.
-NPM_INSTALL = $(NOHUP) npm $(if $(wildcard node_modules),install --no-save,ci) --workspaces --include-workspace-root --no-audit --no-fund --loglevel=error
+NPM_INSTALL = $(NOHUP) npm $(if $(wildcard node_modules),install --no-save,ci) --workspaces --include-workspace-root $(NPM_FLAGS)
 # While this file names a running make, ./raft-lab waits instead of starting a second install.
 INSTALLING := .installing
 
@@ -228,7 +230,7 @@ $(RUNTIME):
 # Without the root, whose development dependencies include Jest.
 $(BROWSER): | $(RUNTIME)
 	@echo $$PPID > $(INSTALLING)
-	$(NOHUP) npm install --no-save --workspaces --workspace tools/browser --include=dev --no-audit --no-fund --loglevel=error
+	$(NOHUP) npm install --no-save --workspaces --workspace tools/browser --include=dev $(NPM_FLAGS)
 	@$(call end-install,$@)
 
 $(TOOLS):

@@ -63,7 +63,7 @@ export default {
       entry: [
         '*.mjs',
         'nohup.cjs',
-        '{clean-store,pack}.ts',
+        '{clean-store,pack,prepack}.ts',
         'test/{filter,globals,pools,reporter,run-file}.ts',
         tests,
       ],

@@ -20,3 +20,12 @@ test.each(git('ls-files', '*/go.mod').trim().split('\n'))(
     expect(Number(minor) <= 22 || patch !== undefined).toBe(true);
   },
 );
+
+test('an install from git runs the install script of no dependency', () => {
+  const read = (file: string): unknown => JSON.parse(readFileSync(file, 'utf8'));
+  const { packages } = read('package-lock.json') as { packages: Record<string, { hasInstallScript?: true }> };
+  const denied = Object.entries(packages)
+    .filter(([, { hasInstallScript }]) => hasInstallScript)
+    .map(([path]) => [path.replace(/^.*node_modules\//, ''), false]);
+  expect(read('package.json')).toHaveProperty('allowScripts', Object.fromEntries(denied));
+});

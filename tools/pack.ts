@@ -1,6 +1,7 @@
 /**
  * Writes the packages' tarballs to `.cache/packs`, after `tools/build.mjs`. npm packs whatever matches a manifest's
- * `files`, so it gets a copy with only the lab's own files and the build output.
+ * `files`, so it gets a copy with only the lab's own files and the build output. A plain `npm pack` builds in the
+ * same way, but refuses a clone with other files (`prepack.ts`).
  */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempDisposableSync, rmSync } from 'node:fs';

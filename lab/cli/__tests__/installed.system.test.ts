@@ -1,6 +1,6 @@
 /** Every way to install the lab. Needs access to an npm registry. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { fencesIn } from '../../../docs/__tests__/testing/markdown.ts';
 import { writeService } from '../../../examples/mit/services/write-service.ts';
@@ -47,7 +47,25 @@ const sources = [
   },
 ];
 
-beforeAll(() => createCheckout('checker-branch package-branch'));
+// The targets reuse the build of `npm pack`.
+beforeAll(() =>
+  createCheckout(
+    'npm pack --pack-destination .. && make --silent --old-file=build checker-branch package-branch',
+  ),
+);
+
+test('npm pack in a fresh clone writes the same tarball as make pack', () => {
+  const packed = tarball('raft-lab');
+  succeed(`cmp '${packed}' '${basename(packed)}'`, { cwd: directory });
+});
+
+test("npm pack refuses a file that is not the lab's own, and names the fix", () => {
+  const file = 'examples/solved/ann.patch';
+  writeFileSync(join(checkout, file), '');
+  const result = run('npm pack', { cwd: checkout });
+  rmSync(join(checkout, file));
+  expect(result).toEqual({ status: 1, output: expect.stringMatching(/ann\.patch\n.*make pack/) });
+});
 
 test('a checkout runs the lab without the tools for tests, checks and the site', async () => {
   succeed('./raft-lab verify --reference --only one-vote', { cwd: checkout });
