@@ -13,7 +13,7 @@ test.each([
   ['the stages', 'test --reference --plan a.scenario'],
   ['a run', 'test --reference --cluster process --nodes 1 --nemesis none --time 1'],
 ])("GitLab's sample finds the JUnit report of %s", async (_, command) => {
-  const sample = fencesIn('test/ci.md').find(({ text }) => text.startsWith('raft:'));
+  const sample = fencesIn('reference/ci.md').find(({ text }) => text.startsWith('raft:'));
   const { junit } = (parse(sample?.text ?? '') as GitLabFile).raft.artifacts.reports;
   const cwd = await folder();
   writeFileSync(join(cwd, 'a.scenario'), 'clocks separate\nelect n1');

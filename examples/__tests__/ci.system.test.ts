@@ -7,7 +7,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, mkdtempSync, readFileSync, rmSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { fencesIn } from '../../docs/__tests__/testing/markdown.ts';
 import { sharedPacks } from '../../lab/cli/testdata/packs.ts';
@@ -115,12 +115,14 @@ function npmTest(
   });
 }
 
-test('the example and the samples of docs/test/jest.md compile against the packed types', () => {
-  const samples = fencesIn('test/jest.md').filter(({ language }) => language === 'ts');
+test('the example and the samples of the manual compile against the packed types', () => {
+  const samples = ['test/jest.md', 'reference/testkit.md']
+    .flatMap(fencesIn)
+    .filter(({ language }) => language === 'ts');
   expect(samples.length).toBeGreaterThan(1);
   mkdirSync(join(project, 'samples'));
-  for (const { line, text } of samples)
-    writeFileSync(join(project, `samples/jest-md-${line}.test.ts`), `${text}\n`);
+  for (const { file, line, text } of samples)
+    writeFileSync(join(project, `samples/${basename(file)}-${line}.test.ts`), `${text}\n`);
   const compilerOptions = { noEmit: true, paths: {} };
   const tsconfig = {
     extends: join(root, 'tsconfig.base.json'),

@@ -11,7 +11,7 @@ export interface ShellCommand {
   readonly output: RegExp;
 }
 
-type Action = ShellCommand | { readonly file: string; readonly text: string };
+export type Action = ShellCommand | { readonly file: string; readonly text: string };
 
 export interface Walkthrough {
   readonly page: string;
@@ -40,8 +40,7 @@ export const runElsewhere: Readonly<Record<string, RegExp>> = {
   '.ci/run': /^make test$/,
   'examples/__tests__/released.system.test.ts': /^make released /,
   'examples/__tests__/sample-service.system.test.ts': / --adapter |^go build /,
-  'lab/cli/__tests__/installed.system.test.ts':
-    /^npm install --save-dev "\$LAB" |^npx jest$|raft-lab playground\b/,
+  'lab/cli/__tests__/installed.system.test.ts': /raft-lab playground\b/,
   'lab/teach/stages/course-tests-stage.system.test.ts': / --stage course-tests /,
   'lab/cli/__tests__/ordinary-user-jepsen.system.test.ts': /^make jepsen$/,
   'lab/cli/__tests__/queue.system.test.ts': / --queue |_REDIS_PASSWORD=/,
@@ -54,7 +53,7 @@ export const runElsewhere: Readonly<Record<string, RegExp>> = {
   'lab/cli/__tests__/command-in-image.system.test.ts': / --image /,
 };
 
-function actionsIn(fence: Fence): Action[] {
+export function actionsIn(fence: Fence): Action[] {
   const { language, marks, text } = fence;
   const file = marks.find((mark) => mark.startsWith('file='))?.slice('file='.length);
   if (file !== undefined) return [{ file, text }];
@@ -69,10 +68,13 @@ function actionsIn(fence: Fence): Action[] {
   );
 }
 
-/** The Chinese pages have the same commands. The examples of `--help` are only parsed, by `commands.test.ts`. */
+/**
+ * The Chinese pages have the same commands. The examples of `--help` are only parsed, by `commands.test.ts`. The guides
+ * to CI and Jest need a container engine, and are followed in a project of their own (`guide-project.ts`).
+ */
 const pages = [
   '../README.md',
-  ...everyPage().filter((page) => !/^(?:\.\.\/|zh\/|reference\/commands)/.test(page)),
+  ...everyPage().filter((page) => !/^(?:\.\.\/|zh\/|reference\/commands|test\/(?:ci|jest)\.md)/.test(page)),
 ];
 
 /** A page may use a file that the reader has saved on another page. */

@@ -8,8 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { requireEngine } from '../../hosts/docker/engine.ts';
-import { importRoot } from '../../hosts/docker/images/base-image.ts';
-import { describeWithEngine } from '../../hosts/docker/testing/test-engine.ts';
+import { describeWithEngine, preparePythonImage } from '../../hosts/docker/testing/test-engine.ts';
 
 const home = join(import.meta.dirname, '../../..');
 const containerCases = await describeWithEngine();
@@ -27,16 +26,13 @@ function raftLab(args: readonly string[], { cwd = directory, ...env }: NodeJS.Pr
 }
 
 containerCases('in a container', (echoImage) => {
-  const image = `raft-lab/test-python:${process.pid}`;
+  let image: string;
   beforeAll(async () => {
-    const script = join(home, 'lab/hosts/docker/testdata/python-root.py');
-    await importRoot(await requireEngine(), image, 'python3', script);
+    image = await preparePythonImage(await requireEngine());
   });
-  afterAll(async () => (await requireEngine()).getImage(image).remove({ force: true }));
-
-  const inImage = ['--cmd', 'python3 node.py', '--image', image];
 
   test('verifies the Python starter in place, and leaves no extra files', () => {
+    const inImage = ['--cmd', 'python3 node.py', '--image', image];
     raftLab(['new', 'python', 'mine']);
     const cwd = join(directory, 'mine');
     const { stdout } = raftLab(['verify', '--rubric', 'default', ...inImage], { cwd });

@@ -1,9 +1,10 @@
 /** Every way to install the lab. Needs access to an npm registry. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { beforeAll, describe, expect, test } from '@jest/globals';
-import { fencesIn } from '../../../docs/__tests__/testing/markdown.ts';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { actionsOn, commandsOf, GuideProject } from '../../../docs/__tests__/testing/guide-project.ts';
 import { writeService } from '../../../examples/mit/services/write-service.ts';
+import { describeWithEngine } from '../../hosts/docker/testing/test-engine.ts';
 import { describeLayer } from '../../sim/counterexamples/layer.ts';
 import { labDigest } from '../../support/lab-version.ts';
 import { retryIf, retryTest } from '../../support/testing/retry-test.ts';
@@ -14,7 +15,6 @@ import { checkout, createCheckout, directory, root, tarball } from '../testdata/
 import {
   failedPropertiesIn,
   run,
-  runConclusively,
   runUntilFailure,
   succeed,
   userEnvironment,
@@ -24,12 +24,9 @@ import { sampled } from '../../support/testing/sampled.ts';
 
 const attemptsMax = 3;
 
-/** Returns a code block of docs/test/jest.md, by its position among the blocks of that language. */
-function printed(language: string, position = 0): string {
-  const fence = fencesIn('test/jest.md').filter((each) => each.language === language)[position];
-  if (fence === undefined) throw new Error(`docs/test/jest.md has too few ${language} blocks.`);
-  return `${fence.text}\n`;
-}
+const withEngine = await describeWithEngine();
+const jestGuide = actionsOn('test/jest.md');
+const [install = ''] = commandsOf(jestGuide, /^npm install /);
 
 /** An import without a semicolon is Go source in a string. */
 const importPattern = /(?:^(?:import|export) .*\bfrom |^import (?=.*;$)|\bimport\()['"]([^'"]+)['"]/gm;
@@ -102,7 +99,7 @@ describe.each(sampled(sources))('installed from $source', ({ source, lab, checke
     mkdirSync(checkerProject, { recursive: true });
     // Without Python, node-gyp cannot compile the optional native code. The lab must work all the same.
     const user = { env: { LAB: lab, NODE_GYP_FORCE_PYTHON: 'false' } };
-    installOutput = succeed(printed('sh'), { ...user, cwd: project });
+    installOutput = succeed(install, { ...user, cwd: project });
     succeed(`npm install --prefix . '${checker}'`, { cwd: checkerProject });
   });
 
@@ -264,27 +261,6 @@ describe.each(sampled(sources))('installed from $source', ({ source, lab, checke
       expect(verify.status).toBe(3);
     });
 
-    /** Runs the first example of docs/test/jest.md, with a program of the reference node as `./my-node`. */
-    function runFirstExample(program: string): ReturnType<typeof run> {
-      writeFileSync(join(project, 'jest.config.mjs'), printed('js'));
-      writeFileSync(join(project, 'raft.test.ts'), printed('ts'));
-      const script = `#!/bin/sh\nexec node ${built}/node_modules/@raft-lab/node/dist/${program}\n`;
-      writeFileSync(join(project, 'my-node'), script, { mode: 0o755 });
-      return run(printed('sh', 1), user);
-    }
-
-    test('the first example of docs/test/jest.md passes with the reference node', async () => {
-      const result = await runConclusively(() => runFirstExample('main.js'));
-      expect(result).toEqual({ status: 0, output: expect.stringContaining('1 passed, 1 total') });
-      expect(result.output).not.toMatch(/TS151\d+/);
-    });
-
-    test('the first example of docs/test/jest.md fails with stale reads', async () => {
-      const result = await runUntilFailure(() => runFirstExample('mutants/run.js stale-reads'));
-      expect(result).toEqual({ status: 1, output: expect.stringMatching(/store\/\S+\/report\.html/) });
-      expect(failedPropertiesIn(project)).toContain('linearizable');
-    });
-
     test.each(['import', 'require'])('%s loads the library and the testkit', (load) => {
       const { status, output } = run(`node --eval "${load}('raft-lab'); ${load}('raft-lab/testkit')"`, user);
       expect({ status, output }).toMatchObject({ status: 0 });
@@ -303,6 +279,26 @@ describe.each(sampled(sources))('installed from $source', ({ source, lab, checke
         );
       for (const cwd of [project, checkerProject])
         expect(succeed('npx porcupine-ts --help', { cwd })).toMatch(/^porcupine-ts check FILE/);
+    });
+  });
+
+  // This comes last, because `raft-lab test` in the project would find the guide's node.
+  withEngine('docs/test/jest.md', () => {
+    const guide = new GuideProject(project);
+    afterAll(() => guide.removeImage());
+
+    test('can be followed, with a node that does not forward', async () => {
+      await guide.copyNode();
+      await guide.follow(jestGuide.filter((action) => !('command' in action) || action.command !== install));
+    });
+
+    test('its first test fails with the stale read that the manual plants', async () => {
+      guide.plantBug();
+      const [build = '', jest = ''] = commandsOf(jestGuide, /^(?:docker|npx) /);
+      const result = await runUntilFailure(() => guide.run(`${build} && ${jest}`));
+      expect(result).toEqual({ status: 1, output: expect.stringMatching(/store\/\S+\/report\.html/) });
+      expect(result.output).not.toMatch(/TS151\d+/);
+      expect(failedPropertiesIn(project)).toContain('linearizable');
     });
   });
 });

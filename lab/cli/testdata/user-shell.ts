@@ -16,7 +16,7 @@ interface Shell {
   readonly env?: NodeJS.ProcessEnv;
 }
 
-interface Result {
+export interface Result {
   readonly status: number | null;
   readonly output: string;
 }
@@ -82,8 +82,8 @@ export function runUntilFailure(runTests: () => Result): Promise<Result> {
 }
 
 /** Returns the names of the properties that failed in the project's latest run. Throws if there is no run. */
-export function failedPropertiesIn(project: string): string[] {
-  const results = readFileSync(join(project, 'store/latest/results.json'), 'utf8');
+export function failedPropertiesIn(project: string, out = 'store'): string[] {
+  const results = readFileSync(join(project, out, 'latest/results.json'), 'utf8');
   const { properties } = JSON.parse(results) as { properties: readonly PropertyJson[] };
   return properties.filter(({ verdict }) => verdict === 'fail').map(({ name }) => name);
 }

@@ -1,11 +1,16 @@
 /** Support for tests that need a container engine. Without one, they are skipped with a message. */
+import { execFileSync } from 'node:child_process';
+import { hash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe } from '@jest/globals';
 import type Docker from 'dockerode';
 import { LabError } from '../../../support/lab-error.ts';
 import { requireEngine } from '../engine.ts';
 import { prepareCheckoutImage } from '../images/lab-images.ts';
 import { prepareProxyImage } from '../images/proxy-image.ts';
-import { requireWorkspace } from '../images/base-image.ts';
+import { importRoot, requireWorkspace } from '../images/base-image.ts';
+import { hasImage } from '../images/pull-image.ts';
 
 /**
  * If this environment variable is set to `required`, the container tests fail instead of being skipped when
@@ -54,4 +59,13 @@ export function prepareNoShellImage(engine: Docker): Promise<string> {
     dockerfile: 'lab/hosts/docker/testdata/no-shell.Dockerfile',
     files: ['lab/hosts/docker/testdata/untidy-node.mjs'],
   });
+}
+
+/** Returns an image with this machine's Python. */
+export async function preparePythonImage(engine: Docker): Promise<string> {
+  const script = join(import.meta.dirname, '../testdata/python-root.py');
+  const contents = Buffer.concat([execFileSync('python3', ['-VV']), readFileSync(script)]);
+  const image = `raft-lab/test-python:${hash('sha256', contents).slice(0, 12)}`;
+  if (!(await hasImage(engine, image))) await importRoot(engine, image, 'python3', script);
+  return image;
 }
