@@ -219,6 +219,7 @@ const rulesOfServers: Partial<typeof rulesByName> = {
     'vote-before-late-campaign': ['votes-remembered'],
     'own-vote-before-late-campaign': ['votes-remembered'],
   },
+  snapshots: { 'restart-with-later-entries': ['snapshot-remembered'] },
 };
 
 function scenariosIn(table: Partial<typeof rulesByName>): HandwrittenScenario[] {

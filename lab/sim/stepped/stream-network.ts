@@ -36,7 +36,7 @@ export class StreamNetwork {
   /** The nodes that dial their peers as soon as they start. The others dial when they have a message. */
   readonly #eager = new Set<NodeId>();
   /** For each link whose connection is gone: until when its dialler may be about to open another, on its own clock. */
-  readonly #redialsUntilNs = new Map<string, number>();
+  readonly #redials = new Map<string, { untilNs: number; isRenewed: boolean }>();
   #written: Chunk[] = [];
   #abandoned: OpaqueCall[] = [];
 
@@ -52,15 +52,18 @@ export class StreamNetwork {
         const dial = () =>
           target?.isAttached === true ? target.dial(address ?? target.options.listenPeer) : undefined;
         const onLoss = (): void =>
-          void this.#redialsUntilNs.set(linkOf({ from, to }), stepper.nowNs + redialMsMax * nsPerMs);
+          void this.#redials.set(linkOf({ from, to }), {
+            untilNs: stepper.nowNs + redialMsMax * nsPerMs,
+            isRenewed: false,
+          });
         if (this.listener === undefined) this.#eager.add(from);
-        this.#redialsUntilNs.delete(linkOf({ from, to }));
+        this.#redials.delete(linkOf({ from, to }));
         this.#connections.add(new HeldConnection({ from, to, dialler, dial, loss, onChunk, onLoss }));
       };
   }
 
   isRedialling(from: NodeId, to: NodeId): boolean {
-    const untilNs = this.#redialsUntilNs.get(linkOf({ from, to })) ?? 0;
+    const untilNs = this.#redials.get(linkOf({ from, to }))?.untilNs ?? 0;
     const hasReason = this.#eager.has(from) || this.#callBetween(to, from) !== undefined;
     return hasReason && (this.#steppers.get(from)?.nowNs ?? Infinity) < untilNs;
   }
@@ -117,10 +120,12 @@ export class StreamNetwork {
     }
     const earlier = this.#callBetween(caller, callee);
     if (earlier !== undefined) this.#abandon(earlier);
-    this.#calls.add({
-      ...request,
-      untilNs: (this.#steppers.get(callee)?.nowNs ?? 0) + handlerMsMax * nsPerMs,
-    });
+    const untilNs = (this.#steppers.get(callee)?.nowNs ?? 0) + handlerMsMax * nsPerMs;
+    this.#calls.add({ ...request, untilNs });
+    // Many nodes notice a reset only when they write their next response.
+    const redial = this.#redials.get(linkOf({ from: callee, to: caller }));
+    if (redial?.isRenewed === false && redial.untilNs < untilNs)
+      Object.assign(redial, { untilNs, isRenewed: true });
   }
 
   #abandon(open: OpenCall): void {
