@@ -72,8 +72,8 @@ export interface ScenarioFile {
   readonly scenario: Scenario;
 }
 
-/** The timeouts of real nodes differ between runs, so a file that shows no harm runs this often. */
-const realRuns = 5;
+/** The timeouts of real nodes differ between runs, so a single scenario that shows no harm runs this often. */
+export const realRuns = 5;
 
 /** Runs a scenario file as it is. */
 export async function runScenarioFile(

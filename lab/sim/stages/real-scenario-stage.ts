@@ -17,6 +17,7 @@ import { SteppedNodes } from '../stepped/stepped-nodes.ts';
 import {
   conclude,
   type CounterexampleEvidence,
+  realRuns,
   runScenarioFile,
   type ScenarioFile,
 } from './counterexample-stage.ts';
@@ -54,7 +55,8 @@ export async function realScenarioStage(
   if ('reason' in opened) return uncontrolled(stageName, opened);
   await using nodes = opened;
   const wanted = selected?.flatMap(expanded) ?? usualRealTests(isThorough);
-  const tests = wanted.filter((test) => suits(nodes, test));
+  const rounds = Array.from({ length: wanted.length === 1 ? realRuns : 1 }, () => wanted);
+  const tests = rounds.flat().filter((test) => suits(nodes, test));
   const handwritten = tests.filter(({ kind }) => kind === 'handwritten').length;
   const results = await runTests(testbed, context, nodes, tests, {
     ...(selected === undefined && { ms: endMs - performance.now(), runsMin: handwritten + generatedMin }),

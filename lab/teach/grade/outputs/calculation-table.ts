@@ -15,14 +15,20 @@ export function calculationSection(grade: PublishedGrade): Markup[] {
     ),
   );
   const headings = ['part', 'functional tests', 'worst failure', 'points × min(share, cap)'];
-  const rule = grade.isByHarm
-    ? 'Only a counterexample sets a cap: a run of your own nodes that ends in harm, such as two leaders or a lost write. It counts against the earliest part in which that run can happen.'
-    : 'A failure limits the score of one part: a second vote in a term counts against elections, whichever test found it. If no Raft rule is named, it counts against the part whose test failed.';
   return [
     markup`<section class="calculation"><table><thead><tr>${headings.map((text) => markup`<th scope="col">${text}</th>`)}</tr></thead>`,
     markup`<tbody>${rows}</tbody></table>`,
-    markup`<p class="soft">${rule}</p></section>`,
+    markup`<p class="soft">${describeCaps(grade)}</p></section>`,
   ];
+}
+
+function describeCaps({ isByHarm, isStepped }: PublishedGrade): string {
+  const counterexample = 'a run of your own nodes that ends in harm, such as two leaders or a lost write';
+  const part = 'It counts against the earliest part in which that run can happen.';
+  if (isByHarm) return `Only a counterexample sets a cap: ${counterexample}. ${part}`;
+  if (isStepped === true)
+    return `A counterexample is ${counterexample}. ${part} A stale read counts against reads, and any other failure against the part whose test failed.`;
+  return 'A failure limits the score of one part: a second vote in a term counts against elections, whichever test found it. If no Raft rule is named, it counts against the part whose test failed.';
 }
 
 function cells(item: PublishedItem): Markup {

@@ -55,6 +55,8 @@ export function gradeOf(rubric: Rubric, submission: SubmissionRecord, progress: 
     notes,
     /** Whether only the course's tests and counterexamples count. */
     isByHarm,
+    /** Set if the scenarios ran on real nodes. */
+    ...(wasStepped(progress) && { isStepped: true }),
     /** Whether a student's raft.go ran in virtual or real time. Undefined for other nodes, and before any run. */
     clock: isCourse(submission) ? clockOf(progress) : undefined,
     /** The same for a starter. */
