@@ -1,7 +1,5 @@
 /** Describes grades and the results of rubric items as plain text. */
-import { describeExamined } from '../../../support/check-outcome.ts';
 import type { ItemEvidence, ItemFinding } from '../score/item-status.ts';
-import { sumCounts } from '../../../support/sum-counts.ts';
 import { describeScore } from './points.ts';
 import { describeClock } from './describe-clock.ts';
 import type { GradedStatus } from '../score/grade.ts';
@@ -106,12 +104,10 @@ export function evidenceOf(status: GradedStatus): readonly ItemEvidence[] {
   return status.state === 'earned' || status.state === 'lost' ? status.shown : [];
 }
 
-/** Describes what was checked for a part, or for an item that passed. */
-export function describeChecked(status: GradedStatus, isWholePart = false): string {
+/** Lists the tests and properties that had no result, for a part or for an item that passed. */
+export function describeUnchecked(status: GradedStatus, isWholePart = false): string {
   if (status.state !== 'earned' && !(isWholePart && status.state === 'lost')) return '';
-  const counts = describeExamined(sumCounts(status.shown.map(({ examined }) => examined)));
-  const unchecked = new Set(status.shown.flatMap((shown) => shown.unchecked ?? []));
-  return counts === '' ? '' : [`Examined ${counts}.`, ...unchecked].join('\n');
+  return [...new Set(status.shown.flatMap(({ unchecked = [] }) => unchecked))].join('\n');
 }
 
 const detailsMax = 40;
@@ -123,7 +119,7 @@ export function formatItem(item: PublishedItem): string {
     item.says,
     ...describeOverride(item),
     ...calculationLines(item),
-    reasonOf(status) || describeChecked(status),
+    reasonOf(status) || describeUnchecked(status),
   ];
   for (const { findings, seed, run, remarks } of evidenceOf(status)) {
     if (findings.length > 0) {
@@ -136,7 +132,10 @@ export function formatItem(item: PublishedItem): string {
   }
   const feedback = feedbackOf(item).flatMap((finding) => findingLines(finding, item));
   if (feedback.length > 0) lines.push('', feedbackHeading, ...feedback);
-  return lines.filter((line, at) => line !== '' || (at > 0 && lines[at - 1] !== '')).join('\n');
+  return lines
+    .filter((line, at) => line !== '' || (at > 0 && lines[at - 1] !== ''))
+    .join('\n')
+    .trimEnd();
 }
 
 function findingLines(finding: ItemFinding, item: PublishedItem): string[] {

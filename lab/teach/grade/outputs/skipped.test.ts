@@ -17,8 +17,8 @@ import { renderAll } from './outputs.ts';
 import { summaryLines } from './summary.ts';
 
 const info = { title: 'Raft', cluster: 'process', workers: [] } as const;
-const examinedRun = { ...pass, examined: { operations: 700 } };
-const runs = { 'reads/deposed/1': examinedRun, 'reads/deposed/2': examinedRun };
+const withGap = { ...pass, unchecked: ['The capture has a gap.'] };
+const runs = { 'reads/deposed/1': withGap, 'reads/deposed/2': withGap };
 const outcomes = { ...prepared, ...runs, 'reads/fresh/1': skipped, 'once/retries/1': skipped };
 const grade = gradeOf(smallRubric, submission(), progress(outcomes));
 const files = renderAll([grade], info);
@@ -61,8 +61,11 @@ test('JUnit output marks a skipped item as skipped', async () => {
   expect(await parseJunit(own('junit.xml'))).toMatchObject({ tests: 5, skipped: 2, failures: 0, errors: 0 });
 });
 
-test('earned points show what was examined', () => {
-  for (const name of ['index.html', 'results.json']) expect(own(name)).toContain('operations: 1,400');
+test('earned points show what was not checked, once, and no counters', () => {
+  for (const name of ['index.html', 'results.json']) {
+    expect(own(name).match(/The capture has a gap/g)).toHaveLength(1);
+    expect(own(name)).not.toMatch(/examined/i);
+  }
 });
 
 test('there is no score if the lab failed on most items', () => {

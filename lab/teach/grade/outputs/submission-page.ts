@@ -20,7 +20,7 @@ import { describeClock, describeHosts } from './describe-clock.ts';
 import {
   describeTimeLimits,
   evidenceOf,
-  describeChecked,
+  describeUnchecked,
   describeSkips,
   states,
   labelOf,
@@ -156,7 +156,7 @@ function itemBlock(item: PublishedItem, { blocker }: PublishedGrade): Markup {
   const state = item.score === 'provisional' ? 'not-graded' : item.status.state;
   // A problem that blocks all items, such as a failed build, is shown once at the top of the page instead.
   const why = status.state === 'out-of-reach' && blocker !== undefined ? '' : reasonOf(status);
-  const examined = describeChecked(status, item.isWholePart);
+  const unchecked = describeUnchecked(status, item.isWholePart);
   return stacked([
     markup`<article class="item ${state}">`,
     item.isWholePart === true
@@ -164,9 +164,9 @@ function itemBlock(item: PublishedItem, { blocker }: PublishedGrade): Markup {
       : markup`<div class="line"><span class="mark">${states[state].mark}</span><span class="name">${item.name}</span><span class="says">${item.says}</span><span class="word">${labelOf(item)}</span><span class="points">${formatScore(item)} / ${item.points}</span></div>`,
     ...describeOverride(item).map((line) => markup`<p class="shown">${lines(line)}</p>`),
     ...(why === '' ? [] : [markup`<p class="why">${lines(why)}</p>`]),
-    ...(examined === ''
+    ...(unchecked === ''
       ? []
-      : [markup`<details class="why"><summary>What was examined</summary>${lines(examined)}</details>`]),
+      : [markup`<details class="why"><summary>What was not checked</summary>${lines(unchecked)}</details>`]),
     ...evidenceOf(status).flatMap((evidence) => evidenceBlock(evidence, item)),
     ...feedbackBlock(item),
     markup`</article>`,

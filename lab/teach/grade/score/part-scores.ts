@@ -144,11 +144,7 @@ function evidenceOf(...groups: (readonly ScoredFailure[])[]): ItemEvidence[] {
 
 function coverageOf(all: readonly GradedTest[]): ItemEvidence {
   const open = all.filter((result) => !isDecided(result));
-  return {
-    ...noEvidence,
-    examined: { tests: all.length - open.length },
-    unchecked: listed('No result:', open),
-  };
+  return { ...noEvidence, unchecked: listed('No result:', open) };
 }
 
 function listed(label: string, results: readonly GradedTest[]): string[] {

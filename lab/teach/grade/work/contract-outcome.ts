@@ -45,7 +45,7 @@ function resultOf(result: ApiResult): JobCheck {
   const about = { check, says, section: link.slice(link.indexOf('#') + 1), text: renderResult(result) };
   switch (result.outcome) {
     case 'passed':
-      return { ...about, outcome: 'pass', examined: result.examined };
+      return { ...about, outcome: 'pass' };
     case 'failed': {
       const diagnosis = { rule: staleReadRule, ...raftRules[staleReadRule].impact };
       return {

@@ -27,8 +27,7 @@ export async function runCourseTests(
       { signal, stopsAtFailure: true },
       { stalls: false, seeds: 1, pattern, timeMs, isolation },
     );
-    if (evidence.outcome === 'passed')
-      return { verdict: 'pass', ...noEvidence, examined: { tests: evidence.tests.length } };
+    if (evidence.outcome === 'passed') return { verdict: 'pass', ...noEvidence };
     if (evidence.outcome === 'failed') return failedOutcome('course-tests', summary);
     const skipped = { reason: summary, remedy: "For a second opinion, run the course's tests yourself." };
     return { verdict: 'skipped', skipped, ...noEvidence };

@@ -68,9 +68,6 @@ const skipSchema = z.strictObject({
 });
 export type JobSkip = z.infer<typeof skipSchema>;
 
-/** Counts of what a check examined, like the type `Examined` in `check-outcome.ts`. */
-const examinedSchema = z.record(z.string(), z.number()).readonly().optional();
-
 const checkSchema = z.strictObject({
   check: z.string(),
   section: z.string(),
@@ -84,8 +81,6 @@ const checkSchema = z.strictObject({
   skipped: skipSchema.optional(),
   /** Set if the node does not follow a checkpoint's recommendation, and Raft allows that. */
   isWaivable: z.literal(true).optional(),
-  /** Counts of what the check examined. Set only if the check passed. */
-  examined: examinedSchema,
   /** What the node did wrong, if the check is a failed conformance test case. */
   seen: z.string().optional(),
   diagnosis: diagnosisSchema.optional(),
@@ -162,8 +157,6 @@ const evidence = {
   predatesSnapshots: z.literal(true).optional(),
   /** Set by the build of a starter inside the lab's plumbing. The fields are those of `StarterProject`. */
   plumbing: z.strictObject({ manifest: manifestSchema, edited: z.array(z.string()).readonly() }).optional(),
-  /** For a passed run: counts of what the graded checks examined, such as operations. */
-  examined: examinedSchema,
   /** For a passed run: the properties that could not be checked, each with the reason and the remedy. */
   unchecked: z.array(z.string()).optional(),
 };

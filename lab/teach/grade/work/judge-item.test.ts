@@ -114,12 +114,6 @@ describe('an inconclusive run', () => {
 });
 
 describe('no points without evidence', () => {
-  test('a pass records what was examined', () => {
-    const outcome = judged({}, reads);
-    const kinds = outcome.verdict === 'pass' ? Object.keys(outcome.examined ?? {}) : [];
-    expect(kinds).toContainEqual(expect.stringContaining('linearizable'));
-  });
-
   test.each([[['membership']], [['membership', 'coverage']]])(
     'a part that is graded only by %j is skipped',
     (judgedBy) => {

@@ -18,12 +18,7 @@ export function judgeItem(judgement: Judgement, location: Pick<JobEvidence, 'run
   switch (result.outcome) {
     case 'passed': {
       const unchecked = (result.unchecked ?? []).map(describeSkip);
-      return {
-        verdict: 'pass',
-        ...about,
-        examined: result.examined,
-        ...(unchecked.length > 0 && { unchecked }),
-      };
+      return { verdict: 'pass', ...about, ...(unchecked.length > 0 && { unchecked }) };
     }
     case 'failed': {
       const findings = properties.map((property) =>

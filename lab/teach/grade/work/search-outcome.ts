@@ -18,10 +18,10 @@ export function searchOutcome(
   seeds: number,
 ): JobOutcome {
   const about = { ...noEvidence, ...clockFields(simulatorIn(testbed), true) };
-  const { runs, passed, inconclusive } = stage.evidence;
+  const { runs, inconclusive } = stage.evidence;
   switch (outcomeOf(stage)) {
     case 'passed':
-      return { verdict: 'pass', ...about, examined: { seeds: passed }, unchecked: [] };
+      return { verdict: 'pass', ...about };
     case 'failed': {
       const findings = runs.flatMap(({ judgement, info }) =>
         explained(violationsOf(judgement), { judgement, info }).map((finding) => ({

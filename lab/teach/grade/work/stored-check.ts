@@ -96,8 +96,7 @@ function withoutViolation(
   result: CheckResult<'passed' | 'skipped'>,
   text = '',
 ): JobCheck {
-  if (result.outcome === 'passed')
-    return { ...aboutOf(testCase), outcome: 'pass', text, examined: result.examined };
+  if (result.outcome === 'passed') return { ...aboutOf(testCase), outcome: 'pass', text };
   const { reason, remedy, cause } = result;
   if (cause === 'feature') return { ...notTried(testCase, cause, `Skipped: ${reason}`), reason };
   const skipped = { reason, remedy, ...(cause === 'disk-faults' && { lacks: cause }) };
