@@ -2,20 +2,10 @@
 import type { RaftRuleName } from '../../../check/rules/rules.ts';
 import { realNode } from '../../../conformance/harness/settings.ts';
 import { isDeviation, type CaseResult, type Deviation } from '../../../conformance/fixture/case-result.ts';
-import type { Call } from '../../../formats/history/rpc.ts';
 import type { SourceLocation } from '../../../formats/source-location.ts';
 import type { SourceMap } from '../../../formats/recording/source-map.ts';
-import type { NodeStep, SourceLine, SourceTrace } from '../../../formats/recording/program-run.ts';
-import {
-  acceptance,
-  codeAt,
-  declarationOf,
-  functionAt,
-  handlerName,
-  isSignificant,
-  sourcesOf,
-  type Sources,
-} from '../../../explain/marks/source-lines.ts';
+import type { NodeStep, SourceTrace } from '../../../formats/recording/program-run.ts';
+import { codeAt, sourcesOf, type Sources } from '../../../explain/marks/source-lines.ts';
 import { withLeads } from '../../../explain/marks/stack-leads.ts';
 import { actionAt, locationOf, type SourceAction } from '../../../explain/marks/action.ts';
 import {
@@ -24,7 +14,7 @@ import {
   lastClientRequest,
   replyTo,
 } from '../../../explain/marks/furthest-line.ts';
-import { crashActions, deadlockActions, describeResponse } from '../../../explain/marks/locate-failure.ts';
+import { crashActions, deadlockActions } from '../../../explain/marks/locate-failure.ts';
 import {
   actionOf,
   becameLeader,
@@ -37,6 +27,7 @@ import {
   steppedDown,
   type ActionFinder,
 } from '../../../explain/marks/state-changes.ts';
+import { handled, handlerLines, isAccepted } from '../../../explain/marks/handled-request.ts';
 import { resetsTimer } from '../../../explain/marks/timer-resets.ts';
 
 /** Returns undefined if no statement shows the failure, as for a node that does nothing. */
@@ -78,68 +69,12 @@ function stall(trace: SourceTrace, sources: Sources): SourceAction[] {
   );
 }
 
-/** Whether the node granted the vote or accepted the entries. Undefined if its response says neither. */
-function isAccepted({ response }: NodeStep): boolean | undefined {
-  return response?.voteGranted ?? response?.success;
-}
-
 const isRejected = (step: NodeStep): boolean => isAccepted(step) === false;
 
 /** A guest may report no changes and no lines, but only the stacks of its effects. */
 function lastEffect(steps: readonly NodeStep[]): SourceAction[] {
   const step = steps.findLast(({ writes }) => writes !== undefined && writes.length > 0);
   return step === undefined ? [] : actionAt(step.writes?.[0], step.atNs, 'last wrote to its journal');
-}
-
-/** Parts of the names of the functions that handle or send each request. */
-const topics: Readonly<Partial<Record<Call['type'], RegExp>>> = {
-  RequestVote: /vote|elect|campaign/i,
-  AppendEntries: /append|entr|heartbeat/i,
-  InstallSnapshot: /snap/i,
-};
-
-/** Returns the lines that a step ran in its busiest function, preferably one that is named after the request. */
-function handlerLines({ blocks }: NodeStep, type: Call['type'], sources: Sources): SourceLine[] {
-  const lines = blocks
-    .flatMap(({ file, line, endLine }) =>
-      Array.from({ length: endLine - line + 1 }, (_, at) => ({ file, line: line + at })),
-    )
-    .filter((at) => isSignificant(codeAt(sources, at)))
-    .toSorted((a, b) => a.line - b.line);
-  const ran = [...Map.groupBy(lines, (at) => functionAt(sources, at)?.name ?? '')].toSorted(
-    ([, a], [, b]) => b.length - a.length,
-  );
-  const named =
-    ran.find(([name]) => handlerName(type).test(name)) ??
-    ran.find(([name]) => topics[type]?.test(name) === true && !/^(?:send|persist|reset)/i.test(name));
-  return (named ?? ran.find(([name]) => !/persist|encode|ready|advance/i.test(name)))?.[1] ?? [];
-}
-
-/** Returns the first line of a starter's handler, for a guest that does not report which lines ran. */
-function handlerOf({ request, writes }: NodeStep, sources: Sources): SourceLine | undefined {
-  if (request === undefined || writes === undefined) return undefined;
-  return declarationOf(sources, handlerName(request.type));
-}
-
-/** Shows a request at the line that accepted it, or else at the last condition that its handler tested. */
-function handled(step: NodeStep | undefined, sources: Sources, remark = ''): SourceAction[] {
-  if (step?.request === undefined) return [];
-  const { request, response, atNs } = step;
-  const lines = handlerLines(step, request.type, sources);
-  const last = (pattern: RegExp): SourceLine | undefined =>
-    lines.findLast((at) => pattern.test(codeAt(sources, at)));
-  const verdict = isAccepted(step);
-  const at =
-    (verdict === true ? last(acceptance) : undefined) ??
-    last(/^(?:(?:\} )?else |el)?if /) ??
-    lines.at(-1) ??
-    handlerOf(step, sources);
-  const verb = verdict === undefined ? 'handled' : verdict ? 'accepted' : 'rejected';
-  const did =
-    response?.voteGranted === true
-      ? describeResponse(request.from, request, response)
-      : `${verb} ${request.type} of term ${request.term} from ${request.from}`;
-  return at === undefined ? [] : [{ atNs, at, did: did + remark }];
 }
 
 /** Shows a request at the most important assignment that it caused. */
