@@ -18,6 +18,8 @@ import { writeSolution } from './write-solution.ts';
 import { aimedSearch } from '../../lab/sim/counterexamples/aimed-search.ts';
 import { chooseNeighbours } from '../../lab/sim/counterexamples/choose-neighbours.ts';
 import { allScenarios } from '../../lab/sim/counterexamples/handwritten.ts';
+import { markedLine, markHarm } from '../../lab/sim/counterexamples/mark-harm.ts';
+import { buildRecording } from '../../lab/explain/marks/build-recording.ts';
 import { raftTopics } from '../../lab/scenario/topics.ts';
 import { sampled } from '../../lab/support/testing/sampled.ts';
 
@@ -214,24 +216,46 @@ describeWithWasm()('a solution', () => {
     };
   }
 
-  test('is recorded up to the vote that elects a second leader, with the line of each field', async () => {
+  test('is marked at the vote that elects it without a majority, with the line of each field', async () => {
     const { node, input, lines, mark, writesOf, codeAt } = await markedEvent(
-      'heartbeat-clears-vote',
-      'election/second-vote',
+      'small-election',
+      'election/two-minorities',
     );
     expect(input).toMatchObject({ kind: 'response', message: { voteGranted: true } });
-    const { role, currentTerm } = fieldsAfter(writesOf(node));
-    const all = ['n1', 'n2', 'n3'].map((each) => fieldsAfter(writesOf(each)));
-    expect(all.filter((each) => each.role === role && each.currentTerm === currentTerm)).toHaveLength(2);
+    expect(fieldsAfter(writesOf(node))).toMatchObject({ role: 2, currentTerm: 1 });
     const at = lastWrite(writesOf(node), ['role'])?.at;
     expect(codeAt(at)).toMatch(/rf\.role.* = leader/);
     expect(lines).toContainEqual({ ...at, depth: 0 });
-    expect(mark.at).toEqual(at);
+    expect(codeAt(mark.at)).toContain('rf.lead()');
   });
 
-  test('is marked where it applies another command', async () => {
-    const { mark, codeAt } = await markedEvent('compares-terms', 'replication/shorter-log');
-    expect(codeAt(mark.at)).toContain('applyCh <-');
+  test.each([
+    ['term-goes-back', 'election/late-refusal/decides-6-n1-links', 'sendRequestVote'],
+    ['leader-clears-vote', 'election/own-vote', 'lead'],
+    ['unsaved-vote', 'persistence/granted-vote', 'RequestVote'],
+    ['forgets-term', 'persistence/current-term', 'readPersist'],
+    ['compares-terms', 'replication/shorter-log', 'RequestVote'],
+    ['follows-old-leader', 'replication/stale-leader', 'AppendEntries'],
+    ['always-truncates', 'replication/late-append', 'AppendEntries'],
+    ['skips-below-snapshot', 'snapshots/append-below-snapshot', 'AppendEntries'],
+    ['unsaved-command', 'persistence/leader-entry', 'Start'],
+    ['install-drops-suffix', 'snapshots/late-snapshot', 'InstallSnapshot'],
+    ['commits-old-terms', 'replication/figure-8', 'matched'],
+    ['keeps-match-index', 'replication/old-match-index', 'lead'],
+    ['erases-snapshot', 'snapshots/restart-all', 'persist'],
+    ['second-send', 'snapshots/stalled-install/place-8-n3-send-2', 'InstallSnapshot'],
+    ['rejects-below-snapshot', 'snapshots/follower-compacts-first', 'AppendEntries'],
+  ])('with the bug %s is marked at the cause of its harm in %s, in %s', async (sample, name, inFunction) => {
+    const simulator = simulatorWith(sample);
+    const options = { recordsStacks: true, timeoutFactor: 0.12 };
+    const runs = await Promise.all(
+      testsNamed([name]).map((each) => simulator.runClocked(scenarioOf(each), options)),
+    );
+    const lines = runs.map(({ harm, trace }) => {
+      const recording = buildRecording(built.sources, trace.events);
+      return markedLine({ ...recording, mark: harm && markHarm(recording, harm, trace) });
+    });
+    expect(lines).toMatchObject([{ function: inFunction }]);
   });
 
   test('is marked where it builds a request that shares its log', async () => {

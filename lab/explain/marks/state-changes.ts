@@ -78,6 +78,8 @@ const loweredTerm: ActionFinder = (steps) => {
   return actionOf(change, `lowered its term from ${change?.from} to ${change?.to}`);
 };
 
+export const countsVotes = /\/ ?2|2 ?\*|\* ?2|>> ?1|major|quorum|grant/i;
+
 /** Only the source says which value of the role means "leader". */
 export const becameLeader: ActionFinder = (steps, sources) => {
   const change = changesOf('role', steps.slice(Math.max(0, steps.findLastIndex(changesTerm)))).at(-1);
@@ -86,7 +88,7 @@ export const becameLeader: ActionFinder = (steps, sources) => {
     .find((code) => /lead|follow|candidate/i.test(code));
   return named === undefined || /follow|candidate|false/i.test(named) || !/lead/i.test(named)
     ? []
-    : actionOf(change, 'became leader', /\/ ?2|2 ?\*|\* ?2|>> ?1|major|quorum|grant/i);
+    : actionOf(change, 'became leader', countsVotes);
 };
 
 /** A starter reports its role by name. */
@@ -96,7 +98,7 @@ export const steppedDown: ActionFinder = (steps) =>
     'stepped down',
   );
 
-const leaderCommit = /leader_?commit/i;
+export const leaderCommit = /leader_?commit/i;
 
 const advancedCommit: ActionFinder = (steps) => {
   const change = changesOf('commit', steps).at(-1);

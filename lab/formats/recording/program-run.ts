@@ -85,6 +85,8 @@ export interface NodeStep extends NodeEvent {
   readonly response: RpcResponse | undefined;
   readonly changes: readonly StateChange[];
   readonly sent: readonly { readonly call: Call; readonly stack: SourceStack | undefined }[];
+  /** Only for course code: the position of the step's event in `events`. */
+  readonly event?: number | undefined;
   /** Only for a guest: the `read`, `write` or `change` that began the step. */
   readonly asked?: { readonly kind: string; readonly client: unknown } | undefined;
   /** Only for a guest: the peer's response that began the step. */

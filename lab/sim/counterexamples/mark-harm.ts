@@ -1,20 +1,24 @@
-/** Finds the event of a recording at which its harm shows, and a line at which to start reading. */
+/** Marks the line at which to start reading a counterexample: the cause of its harm, or else where that shows. */
 import type { Caused, Mark, RecordedEvent, Recording } from '../../formats/recording/recording.ts';
 import type { SourceLocation } from '../../formats/source-location.ts';
 import type { Harm } from '../clocked/harm.ts';
-import type { Deadlock } from '../../formats/recording/program-run.ts';
+import type { SourceTrace } from '../../formats/recording/program-run.ts';
 import { aliasedRequest } from '../../explain/marks/aliased-request.ts';
+import { firstMisstep } from '../../explain/marks/missteps/first-misstep.ts';
 import { recordedSources } from '../../explain/marks/source-lines.ts';
 import { locationOf } from '../../explain/marks/action.ts';
 
 type Found = { readonly event: RecordedEvent | undefined } & Pick<Mark, 'at' | 'position'>;
 
-export function markHarm(recording: Recording, harm: Harm, deadlock: Deadlock | undefined): Mark | undefined {
+export function markHarm(recording: Recording, harm: Harm, trace: SourceTrace): Mark | undefined {
   const { events } = recording;
+  const [deadlock] = trace.deadlocks;
   const aliased =
     harm.kind === 'two-leaders' || harm.kind === 'no-progress' ? undefined : aliasedRequest(recording);
   // A panic is easy to fix from its own line.
   if (aliased !== undefined && harm.at === undefined) return aliased;
+  const misstep = deadlock === undefined ? firstMisstep(recording, trace, harm.kind) : undefined;
+  if (misstep !== undefined) return misstep;
   const { node, atNs = Infinity } = deadlock ?? harm.witness ?? {};
   const own = events.filter((each) => (node ?? each.node) === each.node && each.atNs <= atNs);
   const started = own.findLastIndex(({ input }) => input.kind === 'start');

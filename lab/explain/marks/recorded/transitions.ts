@@ -30,6 +30,8 @@ export interface Message {
   readonly preVote?: boolean;
   readonly voteGranted?: boolean;
   readonly success?: boolean;
+  readonly lastLogIndex?: number;
+  readonly lastLogTerm?: number;
   readonly prevLogIndex?: number;
   readonly prevLogTerm?: number;
   readonly entries?: readonly ({ readonly term?: number } | null)[];

@@ -144,7 +144,8 @@ export class GoObserver {
     this.#response = undefined;
     if (changes.length + sent.length === 0 && (requestLine ?? response) === undefined) return;
     const request = requestLine && requestIn(requestLine);
-    observed.steps.push({ ...this.#now(), request, response, changes, sent, blocks });
+    const event = observed.events.findLastIndex(({ node }) => node === this.#node);
+    observed.steps.push({ ...this.#now(), event, request, response, changes, sent, blocks });
   }
 
   /** Adds the incarnation's counters to those of the run. */
