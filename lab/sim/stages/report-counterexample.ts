@@ -34,7 +34,9 @@ export interface CounterexampleFinding
   readonly harm: Harm['kind'];
   readonly expected: string;
   readonly events: readonly string[];
-  /** Where to start reading if there is no `location`. */
+  /** The line that has likeliest led to the harm. It is only a suggestion, and groups no findings. */
+  readonly cause?: Finding['location'];
+  /** Where to start reading if there is neither a `cause` nor a `location`. */
   readonly suggestedLine?: Finding['location'];
 }
 
@@ -116,11 +118,14 @@ async function reportCounterexample(
           screenViewerPage(described, counterexample),
         );
   const suggestedLine = markedLine(recording);
-  // A service's mark says, for example, where its applier is blocked. The page shows it by itself.
+  // The mark of a service's crash only repeats its location.
+  const isCause = isServiceTopic(needs)
+    ? described.location === undefined
+    : recording?.mark?.reason !== undefined;
+  const cause = isCause ? suggestedLine : undefined;
+  // The page shows the mark by itself.
   const hints =
-    suggestedLine === undefined || described.location !== undefined || !isServiceTopic(needs)
-      ? []
-      : [['start at', `${describeLocation(suggestedLine)}: ${suggestedLine.action}`] as const];
+    cause === undefined ? [] : [['start at', `${describeLocation(cause)}: ${cause.action}`] as const];
   const screen = { ...described, facts: [...(described.facts ?? []), ...hints], report };
   return {
     ...impact,
@@ -128,6 +133,7 @@ async function reportCounterexample(
     harm: harm.kind,
     events: eventsOn(screen),
     location: screen.location,
+    cause,
     suggestedLine,
     symptom: harm.kind === 'crash' ? 'crash' : undefined,
     isCounterexample: true,

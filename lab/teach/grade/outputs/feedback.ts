@@ -84,10 +84,24 @@ function bugsOf(item: PublishedItem, grade: PublishedGrade): Fact[][] {
       ),
     ];
   const charged = findings.filter(({ isDecisive }) => isDecisive);
-  const bugs = (charged.length > 0 ? charged : findings.slice(0, 1)).map((finding) => factsOf(finding, item));
-  const leads = feedbackOf(item).slice(0, leadsMax).map(describeLead);
+  const feedback = feedbackOf(item);
+  const bugs = (charged.length > 0 ? charged : findings.slice(0, 1)).map((finding) =>
+    factsOf(withCause(finding, feedback), item),
+  );
+  const leads = feedback.slice(0, leadsMax).map(describeLead);
   const caveat = 'These test cases fail too, but may have another cause.';
   return leads.length === 0 ? bugs : [...bugs, known({ 'also check': [caveat, ...leads].join('\n') })];
+}
+
+/** If a counterexample only says where its harm shows, a test case that fails as badly has the likelier line. */
+function withCause(finding: ItemFinding, feedback: readonly ItemFinding[]): ItemFinding {
+  const lead = feedback.find(
+    ({ harm, severity, source }) =>
+      harm === undefined && severity === finding.severity && source !== undefined,
+  );
+  if (finding.isSourceSuggested !== true || lead === undefined) return finding;
+  const { source, excerpt, property } = lead;
+  return { ...finding, cause: { source, excerpt, action: `the test case ${property} fails here` } };
 }
 
 /** Says what happened, because the rule under which a failure is filed need not be violated. */
@@ -129,9 +143,11 @@ function findingsOf({ status }: PublishedItem): ItemFinding[] {
 }
 
 export function factsOf(finding: ItemFinding, { says }: PublishedItem): Fact[] {
-  const { property, summary, expected, seen, replay, source, events, harm } = finding;
+  const { property, summary, expected, seen, replay, events, harm } = finding;
   const meaning = isRaftRule(finding.violated) ? describeRule(finding.violated) : describeProperty(property);
+  const line = lineFacts(finding);
   return known({
+    ...(harm !== undefined && line),
     counterexample: harm && events?.join('\n'),
     // The summary of a check is its requirement, and that of a run's property is its violation.
     expected: expected ?? (seen === undefined ? meaning || says : summary),
@@ -141,12 +157,26 @@ export function factsOf(finding: ItemFinding, { says }: PublishedItem): Fact[] {
     ...impactFacts(finding),
     'at fault': finding.atFault,
     cost: finding.cost,
-    ...(finding.isSourceSuggested === true
-      ? { 'start at': `${source} (a suggestion: this line may be correct)` }
-      : { 'shows at': source }),
-    code: finding.excerpt?.join('\n'),
+    ...line,
     view: finding.view,
   });
+}
+
+/** Quotes only the likeliest line. The one at which the failure shows comes second. */
+function lineFacts({
+  cause,
+  source,
+  excerpt,
+  isSourceSuggested,
+}: ItemFinding): Record<string, string | undefined> {
+  const code = (cause ?? { excerpt }).excerpt?.join('\n');
+  if (cause === undefined && isSourceSuggested !== true) return { 'shows at': source, code };
+  const start = cause === undefined ? source : `${cause.source}: ${cause.action}`;
+  return {
+    'start at': `${start} (a suggestion: this line may be correct)`,
+    code,
+    'shows at': source === (cause?.source ?? source) ? undefined : source,
+  };
 }
 
 /** The filed rule's severity sets the cap, so it is always shown. Its consequence is claimed only with proof. */

@@ -62,7 +62,7 @@ function storedCheck(check: Explained<CounterexampleResult>, { out }: StageConte
   const about = { check: check.name, section: stageName, says: finding?.expected ?? '', text: '' };
   if (finding === undefined) return { ...about, outcome: 'pass' };
   const { severity, consequence, location, harm, needs, isRepeat, events, screen } = finding;
-  const { layer, whyUnknown, isOfEarlierPart } = finding;
+  const { layer, whyUnknown, isOfEarlierPart, cause, suggestedLine } = finding;
   return {
     ...about,
     outcome: 'fail',
@@ -70,7 +70,8 @@ function storedCheck(check: Explained<CounterexampleResult>, { out }: StageConte
     diagnosis: {
       severity,
       consequence,
-      ...storedLocation(location, finding.suggestedLine),
+      ...storedLocation(location, cause === undefined ? suggestedLine : undefined),
+      ...(cause && { cause: { ...storedLocation(cause), action: cause.action } }),
       events: [...events],
     },
     counterexample: { harm, needs, isRepeat, layer, whyUnknown, isOfEarlierPart },

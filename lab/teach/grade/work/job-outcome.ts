@@ -8,6 +8,13 @@ import { topics } from '../../../scenario/topics.ts';
 import type { Simulator } from '../../../sim/simulator/simulator.ts';
 import { layers } from '../../../sim/counterexamples/layer.ts';
 
+const quotedSource = {
+  /** A line of the student's code, such as `raft.go:120, in RequestVote`. */
+  source: z.string().optional(),
+  /** That line and its neighbours, from `excerptLines`. */
+  excerpt: z.array(z.string()).optional(),
+};
+
 /** What a failure shows about the node's bug. */
 const diagnosisSchema = z.strictObject({
   /** The Raft rule under which the failure is filed, which decides its severity and its part. */
@@ -20,12 +27,12 @@ const diagnosisSchema = z.strictObject({
   expected: z.string().optional(),
   /** Set if the node exited or did not act in time. `rule` then says little about the cause. */
   symptom: z.enum(['crash', 'timeout']).optional(),
-  /** Where the bug shows in the student's code, such as `raft.go:120, in RequestVote`. */
-  source: z.string().optional(),
+  /** Where the bug shows in the student's code. */
+  ...quotedSource,
   /** Set if no evidence names that line: it is only where the viewer opens. */
   isSourceSuggested: z.literal(true).optional(),
-  /** The source line and its neighbours, from `excerptLines`. */
-  excerpt: z.array(z.string()).optional(),
+  /** For a counterexample: the line that has likeliest led to its harm, and what a node did there. */
+  cause: z.strictObject({ ...quotedSource, action: z.string() }).optional(),
   /** What led to the failure, as sentences. */
   events: z.array(z.string()).optional(),
 });
