@@ -253,7 +253,7 @@ describeWithWasm()('a solution', () => {
     );
     const lines = runs.map(({ harm, trace }) => {
       const recording = buildRecording(built.sources, trace.events);
-      return markedLine({ ...recording, mark: harm && markHarm(recording, harm, trace) });
+      return markedLine({ ...recording, mark: harm && markHarm(recording, harm, undefined, trace) });
     });
     expect(lines).toMatchObject([{ function: inFunction }]);
   });

@@ -2,7 +2,7 @@
 import type { Caused, Mark, RecordedEvent, Recording } from '../../formats/recording/recording.ts';
 import type { SourceLocation } from '../../formats/source-location.ts';
 import type { Harm } from '../clocked/harm.ts';
-import type { SourceTrace } from '../../formats/recording/program-run.ts';
+import type { Deadlock, SourceTrace } from '../../formats/recording/program-run.ts';
 import { aliasedRequest } from '../../explain/marks/aliased-request.ts';
 import { firstMisstep } from '../../explain/marks/missteps/first-misstep.ts';
 import { recordedSources } from '../../explain/marks/source-lines.ts';
@@ -10,14 +10,19 @@ import { locationOf } from '../../explain/marks/action.ts';
 
 type Found = { readonly event: RecordedEvent | undefined } & Pick<Mark, 'at' | 'position'>;
 
-export function markHarm(recording: Recording, harm: Harm, trace: SourceTrace): Mark | undefined {
+/** @param trace that of a Raft alone. Below a service, its commands and deliveries are not the lab's. */
+export function markHarm(
+  recording: Recording,
+  harm: Harm,
+  deadlock: Deadlock | undefined,
+  trace?: SourceTrace,
+): Mark | undefined {
   const { events } = recording;
-  const [deadlock] = trace.deadlocks;
   const aliased =
     harm.kind === 'two-leaders' || harm.kind === 'no-progress' ? undefined : aliasedRequest(recording);
   // A panic is easy to fix from its own line.
   if (aliased !== undefined && harm.at === undefined) return aliased;
-  const misstep = deadlock === undefined ? firstMisstep(recording, trace, harm.kind) : undefined;
+  const misstep = deadlock === undefined ? trace && firstMisstep(recording, trace, harm.kind) : undefined;
   if (misstep !== undefined) return misstep;
   const { node, atNs = Infinity } = deadlock ?? harm.witness ?? {};
   const own = events.filter((each) => (node ?? each.node) === each.node && each.atNs <= atNs);

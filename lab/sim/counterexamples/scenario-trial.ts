@@ -124,7 +124,9 @@ function recordingOf(
   const whole = buildRecording(simulator.sources ?? [], trace.events);
   const { isRaftCode } = simulator;
   const mark =
-    isRaftCode === undefined ? markHarm(whole, harm, trace) : markService(whole, run, isRaftCode, layer);
+    isRaftCode === undefined
+      ? markHarm(whole, harm, trace.deadlocks[0], trace)
+      : markService(whole, run, isRaftCode, layer);
   const at = mark?.at ?? (location && { file: location.file, line: location.line });
   const recording = withMark(whole, mark && { ...mark, at });
   const kept = new Set(recording.events.map(({ input }) => input));

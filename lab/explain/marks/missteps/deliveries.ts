@@ -1,61 +1,70 @@
 /** Finds why a node's applier has crashed, or delivered a wrong entry. The applier only follows the state that it is given. */
+import type { SourceLine } from '../../../formats/recording/recording.ts';
 import { codeAt, functionAt } from '../source-lines.ts';
 import { deliveriesIn, type CourseRun, type Turn } from './course-run.ts';
 import { atLine, atLogChange, atRestart, type Audit, type Misstep } from './misstep.ts';
 
-/** Returns what has disturbed the applier since it last delivered an entry in order. */
-export function disturbedApplier(crash: Turn, run: CourseRun): Misstep | undefined {
-  const own = run.turnsOf(crash.node, crash);
-  const start = own.findLast(({ input }) => input.kind === 'start');
-  const life = own.filter(({ index }) => index >= (start?.index ?? 0));
-  const nameAt = (at: Turn['writes'][number]['at']): string | undefined =>
-    at && functionAt(run.sources, at)?.name;
-  const deliveries = life.flatMap((turn) => deliveriesIn(turn).map((each) => ({ ...each, turn })));
-  const appliers = new Set(
-    run.turns
+const changesLog = ({ log, previous }: Turn): boolean => log !== previous?.log;
+
+/** Returns a test for whether a line is in a function that delivers entries. */
+function applierLines({ turns, sources }: CourseRun): (at: SourceLine) => boolean {
+  const names = new Set(
+    turns
       .flatMap(deliveriesIn)
-      .flatMap(({ command, at }) => (command === undefined ? [] : (nameAt(at) ?? []))),
+      .flatMap(({ command, at }) =>
+        command === undefined || at === undefined ? [] : (functionAt(sources, at)?.name ?? []),
+      ),
   );
-  const panicked = nameAt(crash.exception?.at);
-  if (panicked !== undefined && !appliers.has(panicked)) return undefined;
-  const earlier = panicked === undefined ? deliveries.slice(0, -1) : deliveries;
-  const last = earlier.at(-1);
-  if (
-    last !== undefined &&
-    last.command === undefined &&
-    last.at !== undefined &&
-    !appliers.has(nameAt(last.at) ?? '')
-  )
-    return atLine(
-      last.turn,
-      last.at,
-      `delivered the snapshot of index ${last.index} here, in no order with the entries`,
-    );
-  const since = life.filter(({ index }) => index >= (last?.turn.index ?? 0));
-  const moves = since.flatMap((turn) =>
-    turn.writes.flatMap((write) =>
-      /applied/i.test(write.path.at(-1) ?? '') && write.at !== undefined ? { ...write, turn } : [],
-    ),
+  return (at) => names.has(functionAt(sources, at)?.name ?? '');
+}
+
+/** Returns what has disturbed the applier since its last delivery in order. Any other panic is its own cause. */
+export function disturbedApplier(crash: Turn, run: CourseRun): Misstep | undefined {
+  const isOfApplier = applierLines(run);
+  const panic = crash.exception?.at;
+  if (panic !== undefined && !isOfApplier(panic)) return undefined;
+  const own = run.turnsOf(crash.node, crash);
+  const life = own.slice(own.findLastIndex(({ input }) => input.kind === 'start'));
+  const deliveries = life.flatMap((turn) => deliveriesIn(turn).map((each) => ({ ...each, turn })));
+  const last = deliveries.at(panic === undefined ? -2 : -1);
+  if (last === undefined)
+    return movedCursor(life, isOfApplier) ?? (life[0] && wrongStart(life[0], crash, run));
+  const { turn, at, index, command } = last;
+  if (command === undefined && at !== undefined && !isOfApplier(at))
+    return atLine(turn, at, `delivered the snapshot of index ${index} here, in no order with the entries`);
+  const since = life.slice(life.indexOf(turn));
+  return (
+    movedCursor(since, isOfApplier) ?? (command === undefined ? undefined : overtakenSnapshot(since, run))
   );
-  const moved = moves.findLast(({ at }) => !appliers.has(nameAt(at) ?? ''));
-  if (moved !== undefined)
-    return atLine(
-      moved.turn,
-      moved.at,
-      `set ${moved.path.at(-1)} to ${JSON.stringify(moved.value)}, outside the function that applies entries`,
-    );
-  if (last === undefined && start !== undefined && start.snapshotIndex > 0)
-    return (
-      (crash.exception?.message.includes('no snapshot') === true ? unsavedSnapshot(start, run) : undefined) ??
-      atRestart(start, run, 'restarted, and did not go on where its snapshot ends')
-    );
-  const installed = since.findLast(
-    ({ handling, log, previous }) =>
-      handling.some(({ type }) => type === 'InstallSnapshot') && log !== previous?.log,
+}
+
+function movedCursor(turns: readonly Turn[], isOfApplier: (at: SourceLine) => boolean): Misstep | undefined {
+  return turns
+    .flatMap((turn) =>
+      turn.writes.flatMap(({ path, value, at }) => {
+        const name = path.at(-1) ?? '';
+        const did = `set ${name} to ${JSON.stringify(value)}, outside the function that applies entries`;
+        return /applied/i.test(name) && at !== undefined && !isOfApplier(at) ? { turn, at, did } : [];
+      }),
+    )
+    .at(-1);
+}
+
+function overtakenSnapshot(turns: readonly Turn[], run: CourseRun): Misstep | undefined {
+  const installed = turns.findLast(
+    (turn) => changesLog(turn) && turn.handling.some(({ type }) => type === 'InstallSnapshot'),
   );
-  return last?.command === undefined
-    ? undefined
-    : installed && atLogChange(installed, run, 'installed a snapshot, which the next entry overtook');
+  return installed && atLogChange(installed, run, 'installed a snapshot, which the next entry overtook');
+}
+
+function wrongStart(start: Turn, crash: Turn, run: CourseRun): Misstep | undefined {
+  if (start.snapshotIndex === 0) return undefined;
+  // The words are those of `exitWithoutSnapshot` in the bridge.
+  const hasNoSnapshot = crash.exception?.message.includes('had no snapshot') === true;
+  return (
+    (hasNoSnapshot ? unsavedSnapshot(start, run) : undefined) ??
+    atRestart(start, run, 'restarted, and did not go on where its snapshot ends')
+  );
 }
 
 /** Blames a later `Save` that has erased the snapshot, or else the code that took it. */
@@ -66,7 +75,7 @@ function unsavedSnapshot(restart: Turn, run: CourseRun): Misstep | undefined {
   const erased = since.find((turn) => erasure(turn) !== undefined);
   if (erased !== undefined)
     return atLine(erased, erasure(erased), 'saved its state without its snapshot, which erased it');
-  const compaction = since.find(({ log, previous }) => log !== previous?.log);
+  const compaction = since.find(changesLog);
   return (
     compaction && atLogChange(compaction, run, 'compacted its log, and had no saved snapshot after a restart')
   );
@@ -83,6 +92,6 @@ export const appliesReplacedEntry: Audit = (turn, run) => {
   const did = `and then applied entry ${entry.index}, which its snapshot covers`;
   const restart = since.findLast(({ input }) => input.kind === 'start');
   if (restart !== undefined) return atRestart(restart, run, `restarted, ${did}`);
-  const compaction = since.find(({ log, previous }) => log !== previous?.log);
+  const compaction = since.find(changesLog);
   return compaction && atLogChange(compaction, run, `compacted its log, ${did}`);
 };

@@ -92,29 +92,31 @@ export function lostInRestart(
   variable: string,
   what: string,
 ): Misstep | undefined {
-  const isSaved = run
-    .turnsOf(restart.node, restart)
-    .some(
-      ({ index, outputs }) =>
-        index > (assigned?.index ?? -1) &&
-        index < restart.index &&
-        outputs.some(({ kind }) => kind === 'disk'),
-    );
   const change = changesIn(assigned, variable).at(-1);
-  const isSavedAtOnce = change?.stack?.frames.some((frame) =>
-    assigned?.lines.some(
-      (at) =>
-        functionAt(run.sources, at)?.name === functionAt(run.sources, frame)?.name &&
-        (at.line > frame.line ? /^(?:defer )?\w+\.persist\w*\(/i : /^defer \w+\.persist/i).test(
-          codeAt(run.sources, at),
-        ),
-    ),
-  );
+  const isUnsaved = assigned !== undefined && !isSavedAfter(assigned, change, restart, run);
   return (
-    (isSaved || isSavedAtOnce === true || assigned === undefined
-      ? undefined
-      : atChange(assigned, change, `did not save ${what}, and lost it in a restart`)) ??
+    (isUnsaved ? atChange(assigned, change, `did not save ${what}, and lost it in a restart`) : undefined) ??
     atRestart(restart, run, `restarted without ${what}, although it had saved its state`)
+  );
+}
+
+/** A recording does not order a turn's writes and flushes, so within the turn the source decides. */
+function isSavedAfter(turn: Turn, change: StateChange | undefined, restart: Turn, run: CourseRun): boolean {
+  const { sources } = run;
+  const savesAfter =
+    (frame: SourceLine) =>
+    (at: SourceLine): boolean => {
+      const call = at.line > frame.line ? /^(?:defer )?\w+\.persist/i : /^defer \w+\.persist/i;
+      return (
+        call.test(codeAt(sources, at)) && functionAt(sources, at)?.name === functionAt(sources, frame)?.name
+      );
+    };
+  const later = run
+    .turnsOf(turn.node, restart)
+    .filter(({ index }) => index > turn.index && index < restart.index);
+  return (
+    later.some(({ outputs }) => outputs.some(({ kind }) => kind === 'disk')) ||
+    (change?.stack?.frames ?? []).some((frame) => turn.lines.some(savesAfter(frame)))
   );
 }
 

@@ -29,7 +29,7 @@ export function markService(
     const mark = hasOwnLine
       ? undefined
       : markRaft(recording, replay, isRaftCode, harm.kind !== 'no-progress');
-    return mark ?? markHarm(recording, harm, trace);
+    return mark ?? markHarm(recording, harm, trace.deadlocks[0]);
   }
   const isOpen = layer !== 'service' && harm.kind !== 'crash';
   return (
