@@ -173,7 +173,7 @@ function lineFacts({
   if (cause === undefined && isSourceSuggested !== true) return { 'shows at': source, code };
   const start = cause === undefined ? source : `${cause.source}: ${cause.action}`;
   return {
-    'start at': `${start} (a suggestion: this line may be correct)`,
+    'start at': `${start}\nThis is a suggestion, and the line may be correct.`,
     code,
     'shows at': source === (cause?.source ?? source) ? undefined : source,
   };
