@@ -24,7 +24,7 @@ export function atChange(
   decision?: RegExp,
 ): Misstep | undefined {
   const at = change?.stack?.frames[0];
-  return at && { turn, at, did, stack: change?.stack, decision };
+  return at && { turn, at, did, stack: change.stack, decision };
 }
 
 export function atLogChange(turn: Turn, run: CourseRun, did: string): Misstep | undefined {
