@@ -8,6 +8,7 @@ import type { SourceLine } from '../../lab/formats/recording/recording.ts';
 import { buildCourseWasm } from '../../lab/teach/raftgo/build-wasm.ts';
 import { describeWithWasm } from '../../lab/teach/raftgo/testing/test-with-wasm.ts';
 import { parseScenario } from '../../lab/scenario/parse-scenario.ts';
+import type { Scenario } from '../../lab/scenario/scenario.ts';
 import { findCounterexamples } from '../../lab/sim/counterexamples/find-counterexamples.ts';
 import { scenarioOf } from '../../lab/sim/counterexamples/tests.ts';
 import { loadGoProgram, type GoProgram } from '../../lab/teach/sim/go/go-program.ts';
@@ -229,6 +230,13 @@ describeWithWasm()('a solution', () => {
     expect(codeAt(mark.at)).toContain('rf.lead()');
   });
 
+  async function lineOf(sample: string, scenario: Scenario) {
+    const options = { recordsStacks: true, timeoutFactor: 0.12 };
+    const { harm, trace } = await simulatorWith(sample).runClocked(scenario, options);
+    const recording = buildRecording(built.sources, trace.events);
+    return markedLine({ ...recording, mark: harm && markHarm(recording, harm, undefined, trace) });
+  }
+
   test.each([
     ['term-goes-back', 'election/late-refusal/decides-6-n1-links', 'sendRequestVote'],
     ['leader-clears-vote', 'election/own-vote', 'lead'],
@@ -246,16 +254,24 @@ describeWithWasm()('a solution', () => {
     ['second-send', 'snapshots/stalled-install/place-8-n3-send-2', 'InstallSnapshot'],
     ['rejects-below-snapshot', 'snapshots/follower-compacts-first', 'AppendEntries'],
   ])('with the bug %s is marked at the cause of its harm in %s, in %s', async (sample, name, inFunction) => {
-    const simulator = simulatorWith(sample);
-    const options = { recordsStacks: true, timeoutFactor: 0.12 };
-    const runs = await Promise.all(
-      testsNamed([name]).map((each) => simulator.runClocked(scenarioOf(each), options)),
-    );
-    const lines = runs.map(({ harm, trace }) => {
-      const recording = buildRecording(built.sources, trace.events);
-      return markedLine({ ...recording, mark: harm && markHarm(recording, harm, undefined, trace) });
-    });
+    const lines = await Promise.all(testsNamed([name]).map((each) => lineOf(sample, scenarioOf(each))));
     expect(lines).toMatchObject([{ function: inFunction }]);
+  });
+
+  test('is marked in Start, if that returns wrong indexes', async () => {
+    const writes = ['send 3 writes to n1', 'run n1 with n2 n3 until catches-up'];
+    const lines = [
+      'clocks separate',
+      'nodes 3',
+      'elect n1 with n2 n3',
+      ...writes,
+      'snapshot n1',
+      ...writes,
+      ...writes,
+    ];
+    expect(await lineOf('relative-start-index', parseScenario(lines.join('\n')))).toMatchObject({
+      function: 'Start',
+    });
   });
 
   test('is marked where it builds a request that shares its log', async () => {

@@ -30,6 +30,7 @@ export interface Turn extends RecordedTransition {
 export class CourseRun {
   readonly sources: Sources;
   readonly nodes: readonly string[];
+  readonly applied: SourceTrace['applied'];
   /** In the order in which they ran. */
   readonly turns: readonly Turn[];
   /** The field of the student's Raft that holds the log. */
@@ -38,8 +39,9 @@ export class CourseRun {
   /** The first entry that any node applied at each index. */
   readonly #chosen = new Map<number, Entry | undefined>();
 
-  constructor(recording: Recording, trace: Pick<SourceTrace, 'events' | 'steps'>) {
+  constructor(recording: Recording, trace: Pick<SourceTrace, 'events' | 'steps' | 'applied'>) {
     this.sources = recordedSources(recording.sources);
+    this.applied = trace.applied;
     this.nodes = [...new Set(recording.events.map(({ node }) => node))];
     const all = this.nodes
       .flatMap((node) => transitionsOf(recording, node))

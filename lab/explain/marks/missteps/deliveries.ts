@@ -1,21 +1,33 @@
 /** Finds why a node's applier has crashed, or delivered a wrong entry. The applier only follows the state that it is given. */
 import type { SourceLine } from '../../../formats/recording/recording.ts';
-import { codeAt, functionAt } from '../source-lines.ts';
+import { codeAt, functionAt, lastLineIn } from '../source-lines.ts';
 import { deliveriesIn, type CourseRun, type Turn } from './course-run.ts';
 import { atLine, atLogChange, atRestart, type Audit, type Misstep } from './misstep.ts';
 
 const changesLog = ({ log, previous }: Turn): boolean => log !== previous?.log;
 
-/** Returns a test for whether a line is in a function that delivers entries. */
-function applierLines({ turns, sources }: CourseRun): (at: SourceLine) => boolean {
-  const names = new Set(
-    turns
-      .flatMap(deliveriesIn)
-      .flatMap(({ command, at }) =>
-        command === undefined || at === undefined ? [] : (functionAt(sources, at)?.name ?? []),
-      ),
-  );
+/** Returns a test for whether a line is in a function that delivers entries, itself or through a helper. */
+function applierLines({ applied, sources }: CourseRun): (at: SourceLine) => boolean {
+  const frames = applied.flatMap(({ kind, stack }) => (kind === 'entry' ? (stack?.frames ?? []) : []));
+  const names = new Set(frames.flatMap((frame) => functionAt(sources, frame)?.name ?? []));
   return (at) => names.has(functionAt(sources, at)?.name ?? '');
+}
+
+/** The lab's service exits only when the entry is delivered. */
+export function wrongStartIndex(crash: Turn, run: CourseRun): Misstep | undefined {
+  const [, index] = /Start returned index (\d+)/.exec(crash.exception?.message ?? '') ?? [];
+  if (index === undefined) return undefined;
+  const inStart = ({ lines }: Turn): SourceLine | undefined =>
+    lastLineIn(
+      run.sources,
+      /^Start$/,
+      lines.filter((at) => /\breturn\b/.test(codeAt(run.sources, at))),
+    );
+  const turn = run.turnsOf(crash.node, crash).findLast((each) => inStart(each) !== undefined);
+  return (
+    turn &&
+    atLine(turn, inStart(turn), `returned the index ${index} for a command that it applied at another`)
+  );
 }
 
 /** Returns what has disturbed the applier since its last delivery in order. Any other panic is its own cause. */

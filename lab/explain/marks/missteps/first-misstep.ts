@@ -7,7 +7,7 @@ import type { SourceTrace } from '../../../formats/recording/program-run.ts';
 import type { Mark, Recording } from '../../../formats/recording/recording.ts';
 import { locationOf } from '../action.ts';
 import { CourseRun } from './course-run.ts';
-import { appliesReplacedEntry, disturbedApplier } from './deliveries.ts';
+import { appliesReplacedEntry, disturbedApplier, wrongStartIndex } from './deliveries.ts';
 import { electionAudits } from './elections.ts';
 import { logAudits } from './logs.ts';
 import type { Audit, Misstep } from './misstep.ts';
@@ -28,7 +28,7 @@ const finders: Readonly<Partial<Record<string, (run: CourseRun) => Misstep | und
     first(run, [...electionAudits, ...logAudits]) ?? first(run, [appliesReplacedEntry]),
   crash(run) {
     const crash = run.turns.find(({ exception }) => exception !== undefined);
-    return crash && disturbedApplier(crash, run);
+    return crash && (wrongStartIndex(crash, run) ?? disturbedApplier(crash, run));
   },
   'no-progress': repeatedSetback,
 };
@@ -36,7 +36,7 @@ const finders: Readonly<Partial<Record<string, (run: CourseRun) => Misstep | und
 /** Returns undefined for other nodes than course code, and if the lab cannot read the node's messages. */
 export function firstMisstep(
   recording: Recording,
-  trace: Pick<SourceTrace, 'events' | 'steps'>,
+  trace: Pick<SourceTrace, 'events' | 'steps' | 'applied'>,
   harm: string,
 ): Mark | undefined {
   if (!trace.steps.some(({ event, response }) => event !== undefined && response?.voteGranted === true))
