@@ -48,6 +48,7 @@ export default {
       ignoreBinaries: [
         'cc',
         'chrt',
+        'patch',
         'dpkg-query',
         'etcd',
         'mount',

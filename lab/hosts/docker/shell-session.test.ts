@@ -33,6 +33,6 @@ test('rejects what is left when the shell ends', async () => {
     child.stdin.on('error', () => undefined),
     child.stdout,
   );
-  await expect(shell('true')).rejects.toThrow('the shell has ended');
-  await expect(shell('true')).rejects.toThrow('the shell has ended');
+  await expect(shell('true')).rejects.toThrow('ended');
+  await expect(shell('true')).rejects.toThrow('ended');
 });

@@ -21,13 +21,13 @@ run() {
 
 /** @param output the shell's standard output. When it ends, all scripts that have not reported are rejected. */
 export function shellSession(input: Writable, output: Readable): RootShell {
-  const running = new Map<string, PromiseWithResolvers<void>>();
+  const running = new Map<string, PromiseWithResolvers<undefined>>();
   let [scripts, hasEnded] = [0, false];
   const ended = (): Error => new Error('the shell has ended');
   createInterface({ input: output })
     .on('line', (line) => {
       const [id = '', code, ...errors] = line.split(' ');
-      if (code === '0') running.get(id)?.resolve();
+      if (code === '0') running.get(id)?.resolve(undefined);
       else
         running
           .get(id)
@@ -41,7 +41,7 @@ export function shellSession(input: Writable, output: Readable): RootShell {
   input.write(definitions);
   return (script, ...parameters) => {
     if (hasEnded) return Promise.reject(ended());
-    const [id, result] = [String((scripts += 1)), Promise.withResolvers<void>()];
+    const [id, result] = [String((scripts += 1)), Promise.withResolvers<undefined>()];
     running.set(id, result);
     input.write(`run ${id} ${[script, 'sh', ...parameters].map(shellWord).join(' ')} &\n`);
     return result.promise;

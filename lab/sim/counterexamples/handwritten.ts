@@ -199,6 +199,7 @@ const rulesOfServers: Partial<typeof rulesByName> = {
     'two-candidates': ['one-vote-a-term'],
     'late-pre-vote': ['elected-by-quorum'],
     'two-halves': ['elected-by-quorum'],
+    'late-vote-after-split': ['earlier-terms-ignored'],
   },
   replication: {
     'overtaken-candidate': ['votes-for-newer-logs'],

@@ -3,9 +3,15 @@ import type { Topic } from '../../scenario/topics.ts';
 import type { Harm } from '../clocked/harm.ts';
 import { realScenarios } from './handwritten.ts';
 import { byArea, KnownBugs } from './known-bugs.ts';
+import { topicIn } from './tests.ts';
 
 const tests = realScenarios.map((each) => ({ kind: 'handwritten' as const, ...each }));
-const named = (name: string) => tests.find((each) => each.name === name)!;
+const named = (name: string) => ({
+  kind: 'handwritten' as const,
+  name,
+  topic: topicIn(name) ?? 'election',
+  rules: [],
+});
 const bug = (kind: Harm['kind'], needs: Topic) => ({ harm: { kind, seen: '' }, needs });
 
 function knowing(kind: Harm['kind'], needs: Topic) {

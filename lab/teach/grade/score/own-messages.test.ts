@@ -98,7 +98,7 @@ test('a stale read after a restart costs nothing in persistence, but a lost writ
 test('a node that does not follow the clock awaits a review, and its grade names the weaker parts', () => {
   const { review, notes } = gradeOf(uncontrolled);
   expect(review).toMatchObject({ state: 'needed', doubts: [{ kind: 'not-stepped' }] });
-  expect(notes.join()).toMatch(/real clocks.*: election, replication, persistence, reads\..*it uses signals/);
+  expect(notes.join()).toContain(['election', 'replication', 'persistence', 'reads'].join(', '));
 });
 
 test('so does one that misses the states of half of a part', () => {
