@@ -18,7 +18,7 @@ export interface RunFlags extends NodeOptions {
 export function addFolderArgument(command: Command): Command {
   return command.argument(
     '[folder]',
-    "a folder with a raft-lab.json, or with a raft.go for MIT's course or TinyKV (default: this folder)",
+    "a folder with a raft-lab.json, a Dockerfile, or a raft.go for MIT's course or TinyKV (default: this folder)",
   );
 }
 

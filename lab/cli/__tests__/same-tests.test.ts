@@ -41,7 +41,7 @@ function stubTestbed(spec: NodeSpec, canSimulate: boolean): object {
   const runsOwnCode = !('manifest' in spec.program) || 'simulation' in spec.program.manifest;
   return {
     node: { spec, program: spec.program, kind: 'process' },
-    real: { ...host, clock: 'real' },
+    real: { ...host, clock: 'real', node: { spec } },
     virtual: canSimulate ? { ...host, clock: 'virtual', simulator, runsOwnCode } : { reason: '', remedy: '' },
   };
 }
@@ -64,6 +64,10 @@ const stubs = {
   'sim/stages/counterexample-stage.ts': {
     counterexampleStage: (_testbed: unknown, _context: unknown, tests: Named) =>
       passing('scenario', tests, { features, results: [] }),
+  },
+  'sim/stages/real-scenario-stage.ts': {
+    realScenarioStage: (_testbed: unknown, _context: unknown, tests: Named) =>
+      passing('stepped scenario', tests, { features, results: [] }),
   },
   'stages/search/search-stage.ts': {
     searchStage(_testbed: unknown, _context: unknown, search: Search) {
