@@ -35,7 +35,9 @@ function passing(kind: string, tests: Named, evidence: object): Promise<object> 
   return Promise.resolve({ summary: '', checks, evidence });
 }
 
-function stubTestbed(spec: NodeSpec, canSimulate: boolean): object {
+function stubTestbed(spec: NodeSpec): object {
+  const fields = 'manifest' in spec.program ? Object.keys(spec.program.manifest) : ['course'];
+  const canSimulate = fields.some((field) => ['course', 'simulation', 'reference', 'mutant'].includes(field));
   const simulator = { runClocked: () => Promise.resolve({ features }) };
   const host = { whyNot: () => undefined };
   const runsOwnCode = !('manifest' in spec.program) || 'simulation' in spec.program.manifest;
@@ -89,19 +91,10 @@ const stubs = {
   },
   'conformance/stages/probe-disks.ts': { probeDisks: () => Promise.resolve(undefined) },
   'prepare/build-testbed.ts': {
-    buildTestbed(spec: NodeSpec) {
-      const fields = 'manifest' in spec.program ? Object.keys(spec.program.manifest) : ['course'];
-      const simulable = ['course', 'simulation', 'reference', 'mutant'];
-      return Promise.resolve(
-        stubTestbed(
-          spec,
-          fields.some((field) => simulable.includes(field)),
-        ),
-      );
-    },
+    buildTestbed: (spec: NodeSpec) => Promise.resolve(stubTestbed(spec)),
   },
   'teach/grade/work/graded-testbed.ts': {
-    gradedTestbed: (_cleanup: unknown, { spec }: BuiltNode) => Promise.resolve(stubTestbed(spec, true)),
+    gradedTestbed: (_cleanup: unknown, { spec }: BuiltNode) => Promise.resolve(stubTestbed(spec)),
     notSimulable: String,
   },
   'cli/show-stages.ts': {
