@@ -26,6 +26,7 @@ import { transparentTopology } from './transparent-topology.ts';
 import { needsTransparentLinks } from '../../adapters/addressing.ts';
 import { removeRunDirectory, runDirectoryOf } from '../../os/run-directory.ts';
 import { createSteppers } from '../supervisor/steppers.ts';
+import { endEngineShell } from './engine-shell.ts';
 
 type EngineInfo = EngineCpus & EngineSystem & { readonly SecurityOptions?: string[] };
 
@@ -68,6 +69,7 @@ export async function createContainerCluster(
   const watchdog = resources.use(await Watchdog.start());
   const remover = siblingModule(import.meta.url, './remove-labelled');
   const release = watchdog.guard({ kind: 'command', argv: [process.execPath, remover, runId] });
+  resources.defer(() => endEngineShell(runId));
   if (options.stepping !== undefined) {
     watchdog.guard({ kind: 'directory', path: runDirectoryOf(runId) });
     resources.defer(() => removeRunDirectory(runDirectoryOf(runId)));

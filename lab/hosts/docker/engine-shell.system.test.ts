@@ -26,6 +26,8 @@ import { describeWithEngine } from './testing/test-engine.ts';
       await disk.stall();
       await disk.remove();
       await expect(shell('cat "$1/kept"', directory)).rejects.toThrow(/No such file/);
+      await removeLabelled(runId);
+      await expect(shell('true')).rejects.toThrow('ended');
     } finally {
       await removeLabelled(runId);
     }

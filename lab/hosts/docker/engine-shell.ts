@@ -49,8 +49,22 @@ export async function openEngineShell(
   return containerShell(engine, labels);
 }
 
+/** The shell in the helper container of each run. */
+const sessions = new Map<string | undefined, Promise<{ readonly shell: RootShell; end(): void }>>();
+
 /** Returns a shell that always uses the helper container, even if the lab is root. */
 export async function containerShell(engine: Docker, labels: Record<string, string>): Promise<RootShell> {
+  return (await sessions.getOrInsertComputed(labels[runLabel], () => startSession(engine, labels))).shell;
+}
+
+/** Call this before the run's containers are removed. The engine would wait for the shell for most of a minute. */
+export async function endEngineShell(runId: string): Promise<void> {
+  const session = sessions.get(runId);
+  sessions.delete(runId);
+  (await session?.catch(() => undefined))?.end();
+}
+
+async function startSession(engine: Docker, labels: Record<string, string>) {
   const container = await startHelper(engine, labels);
   const { State: state } = await container.inspect();
   const Cmd = ['/bin/sh', '-c', enterScript, String(state.Pid)];
@@ -58,7 +72,6 @@ export async function containerShell(engine: Docker, labels: Record<string, stri
   const stream = await execution.start({ hijack: true, stdin: true });
   const [output, errors] = [new PassThrough(), new PassThrough({ encoding: 'utf8' })];
   engine.modem.demuxStream(stream, output, errors);
-  // The shell ends with the helper container, and so with the run.
   stream.on('error', () => undefined).on('end', () => stream.destroy());
   stream.on('close', () => output.end());
   const shell = shellSession(stream, output);
@@ -66,7 +79,7 @@ export async function containerShell(engine: Docker, labels: Record<string, stri
     throw new Error(String(errors.read() ?? messageOf(error)));
   });
   errors.resume();
-  return shell;
+  return { shell, end: () => void stream.destroy() };
 }
 
 /** Starts the helper container, or returns it if it is already running. */

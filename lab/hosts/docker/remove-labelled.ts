@@ -6,6 +6,7 @@ import type Docker from 'dockerode';
 import { getContainerRuntimeClient } from './testcontainers.ts';
 import { runLabel, tolerate } from './engine.ts';
 import { unmountDisks } from './volume-disks.ts';
+import { endEngineShell } from './engine-shell.ts';
 
 /**
  * The maximum number of cleanup rounds. One round is not enough: if the lab was killed, its last request to
@@ -70,6 +71,7 @@ async function removeOnce(engine: Docker, runId: string): Promise<boolean> {
   // An unmount error can be ignored here, because removing the volume below then fails and reports the
   // problem.
   await unmountDisks(engine, volumes).catch(() => undefined);
+  await endEngineShell(runId);
   await Promise.all(
     containers.map(({ Id }) => tolerate(engine.getContainer(Id).remove({ force: true, v: true }), 404, 409)),
   );

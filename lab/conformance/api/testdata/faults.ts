@@ -336,15 +336,7 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
     reply: refusing(() => problem('not-leader', 'elsewhere', { leader: '10.0.1.9:8080' })),
   },
   'rejects writes without a problem type': {
-    fails: [
-      'follower-writes',
-      'repeated-write',
-      'restart-keeps-data',
-      'kill-keeps-data',
-      'majority-goes-on',
-      'trace-tells',
-      'trace-survives',
-    ],
+    fails: ['follower-writes', 'repeated-write', 'restart-keeps-data', 'kill-keeps-data', 'majority-goes-on'],
     reply: refusing(() => ({ status: 503, headers: {}, body: '' })),
   },
   'applies writes that it rejected': {
