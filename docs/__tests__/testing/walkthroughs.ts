@@ -70,11 +70,14 @@ export function actionsIn(fence: Fence): Action[] {
 
 /**
  * The Chinese pages have the same commands. The examples of `--help` are only parsed, by `commands.test.ts`. The guides
- * to CI and Jest need a container engine, and are followed in a project of their own (`guide-project.ts`).
+ * to CI and Jest need a container engine, and are followed in a project of their own (`guide-project.ts`). The pages
+ * of the assignment need an engine and the reader's own node, so their commands are only parsed too.
  */
 const pages = [
   '../README.md',
-  ...everyPage().filter((page) => !/^(?:\.\.\/|zh\/|reference\/commands|test\/(?:ci|jest)\.md)/.test(page)),
+  ...everyPage().filter(
+    (page) => !/^(?:\.\.\/|zh\/|reference\/commands|test\/(?:ci|jest)\.md|\w+\/assignment\.md)/.test(page),
+  ),
 ];
 
 /** A page may use a file that the reader has saved on another page. */

@@ -49,6 +49,8 @@ export interface KnownElections {
   readonly timeoutMsMax: number;
   /** For how long after a heartbeat a node refuses to vote. `Infinity` means until its own timeout. */
   readonly loyalMs: number;
+  /** The same after a start, for a node that may have forgotten a lease. */
+  readonly loyalAtStartMs: number;
   /** Whether a node responds without waiting for a timer. Its clock can then stand still, so that it does not time out. */
   readonly respondsAtOnce: boolean;
 }

@@ -27,6 +27,8 @@ export class ClockedNode {
   readonly stalls = new Stalls();
   /** The time on its clock at which it last got a request from a leader. */
   ledNs = 0;
+  /** The time on its clock at which it last began to serve. */
+  startedNs = 0;
   readonly #headers: Readonly<Record<string, string>>;
   readonly #onStatus: (status: Status) => void;
   /** The latest response to `poll`. */

@@ -131,6 +131,7 @@ export class ClockedExecutor {
     if (this.ending() !== undefined) return;
     process.start();
     for (const _ of this.ticks(startMsMax)) {
+      node.startedNs = clock.nowNs();
       if (process.state !== 'starting') return;
       // The start may be waiting for a goroutine that is held.
       if (node.resume()) node.stalls.disarm();

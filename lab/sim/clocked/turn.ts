@@ -162,10 +162,15 @@ export class Turn {
    * Runs the voters for no longer than they are loyal, and connected to the node. A voter that times out alone would
    * lose that connection, and might win the election when it asks again on the next.
    */
-  async #endLoyalty({ loyalMs, timeoutMsMax: longestMs }: KnownElections): Promise<void> {
+  async #endLoyalty({ loyalMs, loyalAtStartMs, timeoutMsMax: longestMs }: KnownElections): Promise<void> {
     const [executor, node] = [this.#executor, this.#node];
     const peers = this.#peers.filter(({ isUp }) => isUp);
-    if (loyalMs === 0 || (node.leads && peers.every(({ term }) => term <= node.term))) return;
+    if (node.leads && peers.every(({ term }) => term <= node.term)) return;
+    for (const voter of peers) {
+      const leftMs = loyalAtStartMs - (voter.clock.nowNs() - voter.startedNs) / nsPerMs;
+      if (leftMs > 0) await new Turn(executor, voter, [node]).passTime(leftMs);
+    }
+    if (loyalMs === 0) return;
     const followers = peers.filter(({ leads }) => !leads);
     for (const voter of followers.filter(knowsLeader)) {
       const { term } = voter;

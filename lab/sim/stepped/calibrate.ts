@@ -25,6 +25,7 @@ export interface Calibration {
   readonly features: readonly string[];
   /** See `KnownElections`. It is undefined if the calibration did not get that far. */
   readonly loyalMs: number | undefined;
+  readonly hasElected: boolean;
   /** Whether a first leader has committed a write. */
   readonly hasCommitted: boolean;
   /** Why the lab does not control the nodes. The reason is a clause. */
@@ -52,7 +53,13 @@ export class Calibrator {
   async run(shortestMs: number | undefined): Promise<Calibration> {
     const problem = await this.#findProblem(shortestMs);
     const hasCommitted = this.#executor.writes[0]?.outcome === 'acknowledged';
-    return { features: this.#executor.features, loyalMs: this.#loyalMs, hasCommitted, problem };
+    return {
+      features: this.#executor.features,
+      loyalMs: this.#loyalMs,
+      hasElected: this.#executor.ledTerm > 0,
+      hasCommitted,
+      problem,
+    };
   }
 
   async #findProblem(shortestMs: number | undefined): Promise<Calibration['problem']> {

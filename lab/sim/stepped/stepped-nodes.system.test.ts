@@ -45,6 +45,12 @@ describeOnLinux('the recorder')('as processes', () => {
     expect([result.outcome, String(result)]).toEqual([outcome, expect.stringContaining(text)]);
   });
 
+  test('voters that refuse for a while after their start still elect a leader', async () => {
+    const file = await scenarioFile('elect n1 with all');
+    const options = { variant: 'lease-reads,no-pre-vote', cluster: 'process', out: await folder() } as const;
+    expect((await runScenario(file, options)).outcome).toBe('passed');
+  });
+
   test('a node with a timer of the machine is not tested, and the lab says why', async () => {
     const node = referenceCommand(process.execPath, await referenceNodeDirectory(), undefined);
     const cmd = ['python3', testdata('alarm.py'), ...node].map(shellWord).join(' ');

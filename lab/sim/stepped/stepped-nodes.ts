@@ -22,8 +22,8 @@ import { noTrace, type RealOptions } from './real-cluster.ts';
 const timeoutFactor = 0.3;
 /** With real clocks, a scenario often misses its state. */
 const realClockAttempts = 3;
-/** Resets keep closer to a scenario, so they get a second chance. */
-const calibrationAttempts = ['reset', 'reset', 'delay'] as const;
+/** Resets keep closer to a scenario, so they get further chances, each of which allows for a slower design. */
+const calibrationAttempts = ['reset', 'reset', 'reset', 'delay'] as const;
 /** The lab's own thread becomes the limit beyond this. Each lane of containers takes seconds to create. */
 const lanesMax = { process: 4, docker: 2 };
 
@@ -78,7 +78,7 @@ export class SteppedNodes implements ClockedSimulator, AsyncDisposable {
     this.#hasExactStatus = guaranteesOfSpec(spec).reportsExactStatus;
     this.#options = {
       loss: 'reset',
-      elections: { timeoutMsMax: electionMsMax, loyalMs: Infinity, respondsAtOnce: true },
+      elections: { timeoutMsMax: electionMsMax, loyalMs: Infinity, loyalAtStartMs: 0, respondsAtOnce: true },
       survivesPowerCuts: !unsupportedFaults.includes('power-cut'),
     };
   }
@@ -142,11 +142,14 @@ export class SteppedNodes implements ClockedSimulator, AsyncDisposable {
       loyalMs ??= last.loyalMs;
       this.features = last.features;
       const { elections } = this.#options;
-      const respondsAtOnce = elections.respondsAtOnce && last.hasCommitted;
+      // Voters that have just started may refuse. Any other cause shows in the next attempt.
+      const isFirstRefusal = !last.hasElected && elections.loyalAtStartMs === 0;
+      const respondsAtOnce = elections.respondsAtOnce && (last.hasCommitted || isFirstRefusal);
+      const loyalAtStartMs = isFirstRefusal ? shortestMs : elections.loyalAtStartMs;
       this.#options = {
         ...this.#options,
         loss,
-        elections: { ...elections, loyalMs: loyalMs ?? Infinity, respondsAtOnce },
+        elections: { ...elections, loyalMs: loyalMs ?? Infinity, loyalAtStartMs, respondsAtOnce },
       };
       if (last.problem?.mayBeChance !== true || signal.aborted) break;
     }
