@@ -47,8 +47,8 @@ describeOnLinux('the recorder')('as processes', () => {
 
   test('voters that refuse for a while after their start still elect a leader', async () => {
     const file = await scenarioFile('elect n1 with all');
-    const options = { variant: 'lease-reads,no-pre-vote', cluster: 'process', out: await folder() } as const;
-    expect((await runScenario(file, options)).outcome).toBe('passed');
+    const node = ['--variant', 'lease-reads,no-pre-vote', '--cluster', 'process'];
+    expect((await raftLab(['replay', file, ...node], await folder())).exitCode).toBe(0);
   });
 
   test('a node with a timer of the machine is not tested, and the lab says why', async () => {
