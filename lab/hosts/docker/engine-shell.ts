@@ -54,7 +54,9 @@ const sessions = new Map<string | undefined, Promise<{ readonly shell: RootShell
 
 /** Returns a shell that always uses the helper container, even if the lab is root. */
 export async function containerShell(engine: Docker, labels: Record<string, string>): Promise<RootShell> {
-  return (await sessions.getOrInsertComputed(labels[runLabel], () => startSession(engine, labels))).shell;
+  const session = sessions.get(labels[runLabel]) ?? startSession(engine, labels);
+  sessions.set(labels[runLabel], session);
+  return (await session).shell;
 }
 
 /** Call this before the run's containers are removed. The engine would wait for the shell for most of a minute. */
